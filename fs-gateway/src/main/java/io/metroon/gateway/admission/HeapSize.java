@@ -96,12 +96,12 @@ public final class HeapSize {
         } else if (command instanceof Command.Transaction all) {
             return Math.min(SplitBatch.REPLY_BYTES_MAX, (long) all.commands().size() * STAT_BYTES_MAX);
         } else if (command instanceof Command.Batch batch) {
-            boolean lists = batch.items().stream()
-                    .anyMatch(item ->
-                            item.operation() instanceof Query.GetPage || item.operation() instanceof Query.GetRange);
-            return lists
-                    ? SplitBatch.REPLY_BYTES_MAX + PAGE_BYTES_MAX
-                    : Math.min(SplitBatch.REPLY_BYTES_MAX, (long) batch.items().size() * STAT_BYTES_MAX);
+            for (Command.Keyed item : batch.items()) {
+                if (item.operation() instanceof Query.GetPage || item.operation() instanceof Query.GetRange) {
+                    return SplitBatch.REPLY_BYTES_MAX + PAGE_BYTES_MAX;
+                }
+            }
+            return Math.min(SplitBatch.REPLY_BYTES_MAX, (long) batch.items().size() * STAT_BYTES_MAX);
         }
         boolean isSmall = command instanceof Command.Delete
                 || (command instanceof Command.Create create

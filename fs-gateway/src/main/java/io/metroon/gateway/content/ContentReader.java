@@ -2,6 +2,7 @@ package io.metroon.gateway.content;
 
 import io.metroon.content.ContentStore;
 import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.namespace.Feature;
@@ -106,6 +107,12 @@ public final class ContentReader {
     }
 
     private ContentRead of(FilePath path, Reply.Range range, long revision) {
+        List<Piece> pieces = range.extent().pieces();
+        if (pieces.size() == 1
+                && pieces.get(0) instanceof Piece.Bytes all
+                && all.length() == range.stat().size()) {
+            return new InlineRead(range.stat(), revision, Buffers.wrap(all.bytes()));
+        }
         return inPieces(range.stat(), revision, new Pieces.Source() {
             @Override
             public Future<Reply.Extent> extent(long offset, long length) {
@@ -181,11 +188,7 @@ public final class ContentReader {
         if (offset >= extent.end()) {
             throw new IllegalArgumentException("the part that was looked up ends before " + offset);
         }
-        return new Reply.Extent(
-                extent.pieces().stream()
-                        .dropWhile(piece -> piece.end() <= offset)
-                        .toList(),
-                extent.end());
+        return new Reply.Extent(Pieces.from(offset, extent.pieces()), extent.end());
     }
 
     private ContentRead inPieces(Stat stat, long revision, Pieces.Source source) {

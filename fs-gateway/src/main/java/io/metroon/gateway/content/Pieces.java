@@ -63,11 +63,7 @@ final class Pieces {
     /** Makes the pieces at an offset known, and drops those before it. */
     private Future<Void> advance(long offset) {
         if (offset < knownEnd) {
-            int passed = 0;
-            while (passed < known.size() && known.get(passed).end() <= offset) {
-                passed++;
-            }
-            known = known.subList(passed, known.size());
+            known = from(offset, known);
             return Future.succeededFuture();
         }
         long length = muchInline ? Math.min(INLINE_BYTES, end - offset) : end - offset;
@@ -75,6 +71,15 @@ final class Pieces {
             keep(extent);
             return advance(offset);
         });
+    }
+
+    /** Sorted pieces without those that end before an offset. */
+    static List<Piece> from(long offset, List<Piece> pieces) {
+        int passed = 0;
+        while (passed < pieces.size() && pieces.get(passed).end() <= offset) {
+            passed++;
+        }
+        return passed == 0 ? pieces : pieces.subList(passed, pieces.size());
     }
 
     private void keep(Reply.Extent extent) {
@@ -134,10 +139,10 @@ final class Pieces {
     private Future<byte[]> readKnown(long offset, int lengthMax) {
         return advance(offset).compose(there -> {
             long to = Math.min(offset + Math.min(lengthMax, ContentStore.READ_BYTES_MAX), Math.min(knownEnd, end));
-            List<Piece> parts = known.stream()
-                    .takeWhile(piece -> piece.start() < to)
-                    .map(piece -> piece.within(offset, to))
-                    .toList();
+            List<Piece> parts = new ArrayList<>();
+            for (int i = 0; i < known.size() && known.get(i).start() < to; i++) {
+                parts.add(known.get(i).within(offset, to));
+            }
             return assemble(parts, offset, (int) (to - offset));
         });
     }

@@ -47,8 +47,7 @@ public record Rooms(NodeInfo node) {
 
     /** Shows delegations as recalled while the disk is nearly full, so that their holders answer no change that won't fit. */
     public Future<RevisionedReply> recallIfLow(Exchange call, RevisionedReply answer) {
-        if (!(answer.reply() instanceof Reply.Results results)
-                || results.items().stream().noneMatch(Rooms::isDelegation)) {
+        if (!(answer.reply() instanceof Reply.Results results) || !hasDelegation(results)) {
             return Future.succeededFuture(answer);
         }
         return call.here(node.diskFree())
@@ -61,6 +60,15 @@ public record Rooms(NodeInfo node) {
                                         .map(result -> isDelegation(result) ? recalled(result) : result)
                                         .toList()),
                                 answer.replayed()));
+    }
+
+    private static boolean hasDelegation(Reply.Results results) {
+        for (Reply.Result result : results.items()) {
+            if (isDelegation(result)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isDelegation(Reply.Result result) {

@@ -109,16 +109,25 @@ final class BatchRoutes {
         requireOnlyBody(call);
         Format format = Format.ofRequest(call);
         return body(call, format)
-                .compose(body -> call.parse(body, () -> items(call, format, body))
-                        .compose(items -> decide(call, items, body)
-                                .compose(answer -> withBytes(call, items, answer))
-                                .compose(answer -> rooms.recallIfLow(call, answer))
-                                .compose(answer -> respond(
-                                        call,
-                                        items.stream()
-                                                .map(Command.Keyed::operation)
-                                                .toList(),
-                                        answer))));
+                .compose(body ->
+                        call.parse(body, () -> items(call, format, body)).compose(items -> execute(call, items, body)));
+    }
+
+    private Future<Response> execute(Exchange call, List<Command.Keyed> items, Buffer body) {
+        List<Operation> operations = new ArrayList<>(items.size());
+        List<Query> queries = new ArrayList<>();
+        for (Command.Keyed item : items) {
+            operations.add(item.operation());
+            if (item.operation() instanceof Query query) {
+                queries.add(query);
+            }
+        }
+        call.hold(operations);
+        Future<RevisionedReply> decided =
+                queries.size() == items.size() ? call.query(queries) : call.execute(new Command.Batch(items), body);
+        return (queries.isEmpty() ? decided : decided.compose(answer -> withBytes(call, items, answer)))
+                .compose(answer -> rooms.recallIfLow(call, answer))
+                .compose(answer -> respond(call, operations, answer));
     }
 
     private static Future<Buffer> body(Exchange call, Format format) {
@@ -136,17 +145,6 @@ final class BatchRoutes {
         List<Command.Keyed> items = parse(call, format, "operations", body);
         requireBoundedAnswer(items);
         return items;
-    }
-
-    private static Future<RevisionedReply> decide(Exchange call, List<Command.Keyed> items, Buffer body) {
-        call.hold(items.stream().map(Command.Keyed::operation).toList());
-        List<Query> queries = new ArrayList<>();
-        for (Command.Keyed item : items) {
-            if (item.operation() instanceof Query query) {
-                queries.add(query);
-            }
-        }
-        return queries.size() == items.size() ? call.query(queries) : call.execute(new Command.Batch(items), body);
     }
 
     /** Turns the pieces that reads have found into bytes. */
