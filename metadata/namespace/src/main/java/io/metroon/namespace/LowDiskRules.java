@@ -60,7 +60,12 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
 
     @Override
     public Boolean handle(Command.Batch command) {
-        return command.items().stream().allMatch(item -> !(item.operation() instanceof Command part) || accepts(part));
+        for (Command.Keyed item : command.items()) {
+            if (item.operation() instanceof Command part && !accepts(part)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     @Override

@@ -21,6 +21,8 @@ import io.metroon.namespace.wire.ItemMessage;
 import io.metroon.namespace.wire.KeyMessage;
 import io.metroon.namespace.wire.RaiseLevelMessage;
 import io.metroon.namespace.wire.TransactionMessage;
+import java.util.ArrayList;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Encodes commands as log entries ({@code command.proto}). */
@@ -110,6 +112,14 @@ public final class CommandCodec {
         return new RefusedException(ErrorCode.EINVAL, "this release doesn't know the command, or one of its fields");
     }
 
+    private static Command batch(BatchMessage message) {
+        List<Command.Keyed> items = new ArrayList<>(message.getItemsCount());
+        for (int i = 0; i < message.getItemsCount(); i++) {
+            items.add(item(part(KNOWN_ITEM_FIELDS, message.getItems(i))));
+        }
+        return new Command.Batch(items);
+    }
+
     private static Command command(CommandEnvelope envelope) {
         Command command = commandOf(envelope);
         return envelope.hasCaller() ? new Command.As(OperationMessages.caller(envelope.getCaller()), command) : command;
@@ -122,10 +132,7 @@ public final class CommandCodec {
             case SET_ATTRIBUTES -> OperationMessages.setAttributes(envelope.getSetAttributes());
             case DELETE -> OperationMessages.delete(envelope.getDelete());
             case RENAME -> OperationMessages.rename(envelope.getRename());
-            case BATCH ->
-                new Command.Batch(envelope.getBatch().getItemsList().stream()
-                        .map(bytes -> item(part(KNOWN_ITEM_FIELDS, bytes)))
-                        .toList());
+            case BATCH -> batch(envelope.getBatch());
             case LOCK -> LockMessages.lock(envelope.getLock());
             case REFRESH_LOCK -> LockMessages.refreshLock(envelope.getRefreshLock());
             case UNLOCK -> LockMessages.unlock(envelope.getUnlock());

@@ -1,7 +1,5 @@
 package io.metroon.namespace.idempotency;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,17 +13,47 @@ import org.jspecify.annotations.Nullable;
  */
 record LaneKey(long begun, String lane, long number) {
     private static final String PREFIX = "session:";
-    private static final Pattern FORM =
-            Pattern.compile(PREFIX + "((\\d{1,18})\\.[\\w-]{16}/\\d{1,9})/([1-9]\\d{0,17})");
+    private static final int RANDOM_CHARACTERS = 16;
+    private static final int LANE_DIGITS_MAX = 9;
+    private static final int DIGITS_MAX = 18;
 
     /** Reads a key; null for an ordinary one, which is any other text. */
     static @Nullable LaneKey parse(String key) {
         if (!key.startsWith(PREFIX)) {
             return null;
         }
-        Matcher parts = FORM.matcher(key);
-        return parts.matches()
-                ? new LaneKey(Long.parseLong(parts.group(2)), parts.group(1), Long.parseLong(parts.group(3)))
-                : null;
+        // Not a regular expression, which is slow for something that every node does for every change.
+        int dot = key.indexOf('.');
+        int beforeLane = dot + 1 + RANDOM_CHARACTERS;
+        int beforeNumber = key.lastIndexOf('/');
+        long begun = number(key, PREFIX.length(), dot, DIGITS_MAX);
+        long number = number(key, beforeNumber + 1, key.length(), DIGITS_MAX);
+        boolean matches = begun >= 0
+                && key.startsWith("/", beforeLane)
+                && isBase64Url(key, dot + 1, beforeLane)
+                && number(key, beforeLane + 1, beforeNumber, LANE_DIGITS_MAX) >= 0
+                && number > 0
+                && key.charAt(beforeNumber + 1) != '0';
+        return matches ? new LaneKey(begun, key.substring(PREFIX.length(), beforeNumber), number) : null;
+    }
+
+    /** The value of a part of the key; -1 unless that has 1 to {@code digitsMax} digits of ASCII and nothing else. */
+    private static long number(String key, int from, int to, int digitsMax) {
+        long value = from < to && to - from <= digitsMax ? 0 : -1;
+        for (int at = from; at < to && value >= 0; at++) {
+            char c = key.charAt(at);
+            value = c >= '0' && c <= '9' ? 10 * value + (c - '0') : -1;
+        }
+        return value;
+    }
+
+    private static boolean isBase64Url(String key, int from, int to) {
+        for (int at = from; at < to; at++) {
+            char c = key.charAt(at);
+            if (c > 'z' || !(Character.isLetterOrDigit(c) || c == '-' || c == '_')) {
+                return false;
+            }
+        }
+        return true;
     }
 }

@@ -141,7 +141,10 @@ public record FileLocks(List<Held> all) {
 
     /** These locks without those of some leases. */
     public FileLocks without(List<Long> leases) {
-        return new FileLocks(
-                all.stream().filter(held -> !leases.contains(held.lease)).toList());
+        return all.isEmpty()
+                ? this
+                : new FileLocks(all.stream()
+                        .filter(held -> !leases.contains(held.lease))
+                        .toList());
     }
 }

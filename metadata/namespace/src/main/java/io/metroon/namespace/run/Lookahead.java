@@ -15,12 +15,14 @@ public abstract class Lookahead<T> implements Iterator<T> {
 
     /** The remaining elements of an iterator. */
     public static <T> Lookahead<T> of(Iterator<T> elements) {
-        return new Lookahead<>() {
-            @Override
-            protected @Nullable T advance() {
-                return elements.hasNext() ? elements.next() : null;
-            }
-        };
+        return elements instanceof Lookahead<T> same
+                ? same
+                : new Lookahead<>() {
+                    @Override
+                    protected @Nullable T advance() {
+                        return elements.hasNext() ? elements.next() : null;
+                    }
+                };
     }
 
     /** The next element, or null at the end. Not called again after the end. */

@@ -75,10 +75,7 @@ public record AttributeRules(Tree tree) {
         boolean rewritesMuch = tree.has(Feature.SMALL_WRITES)
                 && !pieces.isEmpty()
                 && before.size() > Math.max(REWRITTEN_BYTES_MAX, 4 * (to - from));
-        if (!before.isChunked()
-                && !rewritesMuch
-                && size <= tree.limits().contentBytesMax()
-                && pieces.stream().allMatch(Piece.Bytes.class::isInstance)) {
+        if (!before.isChunked() && !rewritesMuch && size <= tree.limits().contentBytesMax() && areInline(pieces)) {
             byte[] bytes = Arrays.copyOf(tree.content(before), (int) size);
             Arrays.fill(bytes, (int) from, (int) Math.min(to, size), (byte) 0);
             pieces.forEach(piece ->
@@ -91,6 +88,15 @@ public record AttributeRules(Tree tree) {
         setChunked(draft, extents.write(content, from, to, pieces, size));
         // The new content has taken the place of the old one.
         draft.releasedContent = 0;
+    }
+
+    private static boolean areInline(List<Piece> pieces) {
+        for (Piece piece : pieces) {
+            if (!(piece instanceof Piece.Bytes)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /**

@@ -107,7 +107,11 @@ public final class Checks {
             return;
         }
         int bytes = principal.getBytes(StandardCharsets.UTF_8).length;
-        boolean legal = principal.chars().noneMatch(c -> Character.isISOControl(c) || c == ':' || c == '/');
+        boolean legal = true;
+        for (int i = 0; i < principal.length(); i++) {
+            char c = principal.charAt(i);
+            legal &= !Character.isISOControl(c) && c != ':' && c != '/';
+        }
         if (bytes == 0 || bytes > PRINCIPAL_BYTES_MAX || !legal) {
             throw invalid("an " + what + " is a name or decimal id of 1 to " + PRINCIPAL_BYTES_MAX
                     + " bytes without \":\", \"/\" and control characters");

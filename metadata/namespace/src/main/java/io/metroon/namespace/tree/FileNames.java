@@ -2,9 +2,11 @@ package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.run.Lookahead;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.View;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.HashSet;
@@ -14,7 +16,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,12 +27,14 @@ public record FileNames(View view) {
 
     /** The names of a file, without their entries and real paths. */
     public List<LookupResult> of(FilePath path, long inode) {
-        return rows(inode).map(row -> place(path, row)).toList();
+        List<LookupResult> names = new ArrayList<>(1);
+        rows(inode).forEachRemaining(row -> names.add(place(path, row)));
+        return names;
     }
 
     /** One of them that is not this one. */
     public Optional<LookupResult> other(LookupResult name, long inode) {
-        return rows(inode)
+        return rows(inode).stream()
                 .map(row -> place(name.path(), row))
                 .filter(other -> other.directory() != name.directory() || !Arrays.equals(other.name(), name.name()))
                 .findFirst();
@@ -42,7 +45,7 @@ public record FileNames(View view) {
         Predicate<LookupResult> attached =
                 new TreeView(view).has(Feature.BOUNDED_LINKS) ? below(TreeView.ROOT) : name -> true;
         LookupResult found = null;
-        for (Iterator<Row> names = rows(inode).iterator(); names.hasNext() && (found == null || !found.hasPath()); ) {
+        for (Iterator<Row> names = rows(inode); names.hasNext() && (found == null || !found.hasPath()); ) {
             LookupResult name = place(path, names.next());
             if (found == null || attached.test(name) || !names.hasNext()) {
                 found = resolve(name);
@@ -80,8 +83,8 @@ public record FileNames(View view) {
         };
     }
 
-    private Stream<Row> rows(long inode) {
-        return view.scan(new TreeKey.NameOf(inode, 0, new byte[0]), Long.BYTES).stream();
+    private Lookahead<Row> rows(long inode) {
+        return view.scan(new TreeKey.NameOf(inode, 0, new byte[0]), Long.BYTES);
     }
 
     private static LookupResult place(FilePath path, Row row) {

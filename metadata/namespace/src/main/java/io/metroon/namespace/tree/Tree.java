@@ -135,7 +135,9 @@ public final class Tree extends TreeView {
     }
 
     private void tell(TreeObserver.Step step) {
-        observers.forEach(observer -> observer.on(step));
+        for (TreeObserver observer : observers) {
+            observer.on(step);
+        }
     }
 
     public Rows rows() {
