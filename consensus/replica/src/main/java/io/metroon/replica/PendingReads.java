@@ -161,14 +161,14 @@ final class PendingReads {
             return;
         }
         List<Batch> served = new ArrayList<>(List.of(batch));
-        if (batch.whom() == Ask.LEADER) {
+        if (batch.whom() == Ask.LEADER && !asked.isEmpty()) {
             asked.headMap(readyToken).values().removeIf(earlier -> earlier.awaitsLeader() && served.add(earlier));
         }
         Placed placed = new Placed(batch.whom(), batch.epoch(), ticks);
         for (Batch each : served) {
-            awaitApplied(
-                    index,
-                    each.reads().stream().map(read -> read.placed(placed)).toList());
+            List<Waiting> reads = new ArrayList<>(each.reads());
+            reads.replaceAll(read -> read.placed(placed));
+            awaitApplied(index, reads);
         }
     }
 
@@ -207,7 +207,7 @@ final class PendingReads {
 
     void tick() {
         ticks++;
-        if (ticks % 5 == 0) {
+        if (ticks % 5 == 0 && count > 0) {
             askAgain(batch -> !batch.awaitsLeader() && batch.askedAtTick() < ticks - settings.retryTicks());
             remindLeader();
             giveUpOnQuorums(ticks - settings.retryTicks());

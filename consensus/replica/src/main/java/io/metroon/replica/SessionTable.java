@@ -4,9 +4,8 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.Map;
-import java.util.Set;
+import java.util.NavigableSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -35,7 +34,7 @@ final class SessionTable {
         final long nonce;
         long lastSlot;
         long lowestPending;
-        final Set<Long> done = new HashSet<>();
+        final NavigableSet<Long> done = new TreeSet<>();
 
         Session(long nonce, long slot) {
             this.nonce = nonce;
@@ -69,7 +68,9 @@ final class SessionTable {
         session.lastSlot = slot;
         if (call.lowestPending() > session.lowestPending) {
             session.lowestPending = call.lowestPending();
-            session.done.removeIf(sequence -> sequence < call.lowestPending());
+            while (!session.done.isEmpty() && session.done.first() < call.lowestPending()) {
+                session.done.pollFirst();
+            }
         }
         boolean isNew = call.sequence() >= session.lowestPending && session.done.add(call.sequence());
         return isNew ? Verdict.EXECUTE : Verdict.REPETITION;
@@ -89,7 +90,7 @@ final class SessionTable {
             out.writeLong(session.lastSlot);
             out.writeLong(session.lowestPending);
             out.writeInt(session.done.size());
-            for (long sequence : new TreeSet<>(session.done)) {
+            for (long sequence : session.done) {
                 out.writeLong(sequence);
             }
         }

@@ -229,7 +229,10 @@ public final class LeaderState {
             return;
         }
         checkQuorum.busy();
-        long bytes = entries.stream().mapToLong(Entry::weight).sum();
+        long bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.weight();
+        }
         peer(node).sent(entries.get(0).slot(), entries.get(entries.size() - 1).slot(), bytes);
     }
 

@@ -1,9 +1,9 @@
 package io.metroon.node.runtime;
 
 import io.metroon.replica.disk.SerialExecutor;
-import java.util.ArrayDeque;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
@@ -18,12 +18,16 @@ import org.slf4j.LoggerFactory;
 public final class ThreadExecutor implements SerialExecutor, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ThreadExecutor.class);
     private static final int TASKS_MAX = 1 << 20;
-    private static final int RUN_TASKS_MAX = 256;
 
-    private final BlockingQueue<Runnable> tasks = new LinkedBlockingQueue<>(TASKS_MAX);
+    // Not a blocking queue, whose locks and conditions take a good part of a hand-over to a sleeping thread.
+    private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger waiting = new AtomicInteger();
     private final Consumer<Throwable> onFailure;
     private final Thread thread;
     private volatile boolean closed;
+
+    /** Set before the thread's last look at the queue, so either that finds a new task or its sender finds this. */
+    private volatile boolean parking;
 
     /**
      * Starts the thread.
@@ -40,45 +44,49 @@ public final class ThreadExecutor implements SerialExecutor, AutoCloseable {
 
     @Override
     public void execute(Runnable task) {
-        if (!tasks.offer(task) && !closed) {
+        if (waiting.get() < TASKS_MAX) {
+            waiting.incrementAndGet();
+            tasks.add(task);
+            if (parking) {
+                LockSupport.unpark(thread);
+            }
+        } else if (!closed) {
             onFailure.accept(new IllegalStateException(thread.getName() + " has " + TASKS_MAX + " tasks waiting"));
         }
     }
 
     /** Tasks that wait; may change at any time. */
     public int waiting() {
-        return tasks.size();
+        return waiting.get();
     }
 
     private void run() {
-        ArrayDeque<Runnable> run = new ArrayDeque<>();
         while (!closed || !tasks.isEmpty()) {
-            run.add(next());
-            tasks.drainTo(run, RUN_TASKS_MAX);
-            while (!run.isEmpty()) {
-                runOne(run.remove());
+            Runnable task = tasks.poll();
+            if (Thread.interrupted()) {
+                // It would close the files of the next task, and keep this thread from sleeping.
+                LOG.warn("{} was interrupted, and continues", thread.getName());
+            }
+            if (task == null) {
+                park();
+            } else {
+                waiting.decrementAndGet();
+                runOne(task);
             }
         }
     }
 
-    private Runnable next() {
-        while (true) {
-            try {
-                return tasks.take();
-            } catch (InterruptedException e) {
-                // An interrupt has no meaning here: there is work to finish.
-                LockSupport.parkNanos(1);
-            }
+    private void park() {
+        parking = true;
+        if (tasks.isEmpty() && !closed) {
+            LockSupport.park(this);
         }
+        parking = false;
     }
 
     // The one place where an error must not end the thread silently.
     @SuppressWarnings("CatchingUnchecked")
     private void runOne(Runnable task) {
-        if (Thread.interrupted()) {
-            // next() misses an interrupt when a task is there already, and the interrupt would close the task's files.
-            LOG.warn("{} was interrupted, and continues", thread.getName());
-        }
         try {
             task.run();
         } catch (Throwable failure) {
@@ -92,7 +100,7 @@ public final class ThreadExecutor implements SerialExecutor, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        tasks.offer(() -> {});
+        LockSupport.unpark(thread);
         boolean interrupted = false;
         while (thread.isAlive()) {
             try {

@@ -7,13 +7,43 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An interrupt of the writing thread would close the log's file, so none may reach it. */
 class ThreadExecutorTest {
+    @Test
+    void aTaskThatComesWhileTheThreadFallsAsleep_isRun() {
+        AtomicInteger done = new AtomicInteger();
+        try (ThreadExecutor lane = new ThreadExecutor("lane", failure -> {})) {
+            for (int sent = 1; sent <= 1_000; sent++) {
+                long deadline = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+                lane.execute(done::incrementAndGet);
+                while (done.get() < sent && System.nanoTime() - deadline < 0) {
+                    Thread.onSpinWait();
+                }
+                assertThat(done).hasValue(sent);
+            }
+            assertThat(lane.waiting()).isZero();
+        }
+    }
+
+    @Test
+    void aClose_runsTheWaitingTasksInOrder() {
+        List<Integer> order = new ArrayList<>();
+        try (ThreadExecutor lane = new ThreadExecutor("lane", failure -> {})) {
+            IntStream.range(0, 1_000).forEach(number -> lane.execute(() -> order.add(number)));
+        }
+        assertThat(order).hasSize(1_000).isSorted();
+    }
+
+    /** An interrupt of the writing thread would close the log's file. */
     @Test
     void anInterrupt_reachesNoTask(@TempDir Path directory) throws Exception {
         AtomicReference<Throwable> failure = new AtomicReference<>();
