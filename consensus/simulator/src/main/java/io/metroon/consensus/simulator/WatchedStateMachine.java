@@ -47,7 +47,7 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
         long before = machine.appliedSlot();
         if (preparedSlot == slot) {
             cluster.coverage()
-                    .saw(Arrays.equals(prepared, command) ? "prepared command applied" : "prepared command replaced");
+                    .saw(Arrays.equals(prepared, command) ? "prepared command applied" : "prepared command taken back");
         }
         R reply = inner.apply(slot, stampMillis, command);
         cluster.host(node).appliedCommand();
@@ -65,6 +65,9 @@ final class WatchedStateMachine<R, M extends StateMachine<R>> implements StateMa
     @Override
     public void skip(long slot, long stampMillis) {
         long before = machine.appliedSlot();
+        if (preparedSlot == slot) {
+            cluster.coverage().saw("prepared command taken back");
+        }
         inner.skip(slot, stampMillis);
         Entry chosen = checker().ledger().chosen(slot);
         if (chosen != null && chosen.kind() == EntryKind.COMMAND) {

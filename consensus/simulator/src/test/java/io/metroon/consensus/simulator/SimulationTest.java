@@ -69,6 +69,7 @@ class SimulationTest {
             "entries fetched from a node that doesn't lead",
             "repeated command had no second effect",
             "prepared command applied",
+            "prepared command taken back",
             "snapshot installed below votes that remain",
             "snapshot source switched midway",
             "damaged snapshot set aside",
