@@ -31,6 +31,8 @@ class ReleasedClientsTest {
             String nameless = """
 python3 -c 'import os; os.open("current", os.O_TMPFILE | os.O_RDWR)' 2>&1 || true""";
             assertThat(mounts.sh(nameless)).contains("not supported");
+            mounts.mount("/", "eager", "--delegate");
+            assertThat(delegatesNewDirectory(cluster, mounts)).isFalse();
             Program.Started writers = ReleasedWriters.start(EARLIER, cluster, mounts, "during");
             for (int node : cluster.nodes()) {
                 ReleasedWriters.awaitRounds(writers);
@@ -40,11 +42,11 @@ python3 -c 'import os; os.open("current", os.O_TMPFILE | os.O_RDWR)' 2>&1 || tru
             ReleasedWriters.awaitRounds(writers);
             ReleasedWriters.finish(writers, mounts, "during");
 
-            // This release's mount has run since the earlier level, and takes up the new one.
+            // This release's mounts have run since the earlier level, and take up the new one.
             Awaitility.await()
                     .atMost(Duration.ofMinutes(1))
                     .pollInterval(Duration.ofSeconds(1))
-                    .until(() -> mounts.sh(nameless).isEmpty());
+                    .until(() -> mounts.sh(nameless).isEmpty() && delegatesNewDirectory(cluster, mounts));
 
             // The released node can't return, so the next clients meet the new feature level from their first request
             // on.
@@ -57,5 +59,16 @@ python3 -c 'import os; os.open("current", os.O_TMPFILE | os.O_RDWR)' 2>&1 || tru
             assertThat(mounts.logs()).isEmpty();
             cluster.awaitEqualDigests();
         }
+    }
+
+    /** Works in a new directory through the mount with {@code --delegate}. Another mount must see that work either way. */
+    private static boolean delegatesNewDirectory(TestCluster cluster, Mounts mounts) throws Exception {
+        return mounts.sh("""
+                        new=$(mktemp -d -p eager)
+                        for line in $(seq 20); do echo "$line" >>"$new/lines"; done
+                        ln "$new/lines" "$new/link"
+                        curl -fsS 127.0.0.1:%s/v1/leases
+                        seq 20 | cmp - "current/${new#eager/}/link"
+                        """.formatted(cluster.port())).contains("\"delegation\"");
     }
 }

@@ -22,9 +22,6 @@ final class Delegation {
     /** The revision that the feed must reach before the cache has all earlier changes of others; 0 for a new directory. */
     final long since;
 
-    /** Whether the cluster had wide delegations at the grant. Unsent changes depend on it, so it stays through an upgrade. */
-    final boolean wide;
-
     /** Whether a transaction can have writes above the inline limit. */
     final boolean batchesChunks;
     /** Requests to the cluster share it, and a local change has it alone. So no answer is older than a local change. */
@@ -64,21 +61,13 @@ final class Delegation {
 
     @GuardedBy("this") private long endInode;
 
-    Delegation(
-            long lease,
-            Node directory,
-            MetroonPath path,
-            long since,
-            boolean wide,
-            boolean batchesChunks,
-            Clock clock) {
+    Delegation(long lease, Node directory, MetroonPath path, long since, boolean batchesChunks, Clock clock) {
         this.batchesChunks = batchesChunks;
         this.lease = lease;
         this.directory = directory;
         inode = directory.inode;
         this.path = path;
         this.since = since;
-        this.wide = wide;
         this.clock = clock;
         settled = since == 0;
         rooted = since == 0;

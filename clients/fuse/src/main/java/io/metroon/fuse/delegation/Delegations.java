@@ -146,7 +146,8 @@ public final class Delegations {
         writes = new WriteGate(journal, lostTrees);
     }
 
-    boolean areWide() {
+    /** Feature level 11 has only delegations of a narrower kind, which the mount does without. */
+    boolean areOffered() {
         return features.has(Feature.WIDE_DELEGATIONS);
     }
 
@@ -316,8 +317,7 @@ public final class Delegations {
     @Nullable Delegation usable(Node node) {
         pending.await(node);
         Delegation held = of(node);
-        // An older cluster moves the feed only with the next change.
-        if (held != null && areWide() && held.isKept() && !isUsable(held)) {
+        if (held != null && held.isKept() && !isUsable(held)) {
             long deadline = held.grantedNanos + PendingGrant.WAIT_NANOS;
             try {
                 if (pending.awaitQuiet(held.directory, deadline)) {
@@ -598,7 +598,7 @@ public final class Delegations {
                     .orElse(now + ASK_NANOS);
             cache.clock.await(until, wanted);
         } else {
-            wanted.atMost(areWide() && cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS);
+            wanted.atMost(cache.hasFollowedTo(0) ? CHECK_NANOS : ASK_NANOS);
         }
         checksWanted.drainPermits();
     }

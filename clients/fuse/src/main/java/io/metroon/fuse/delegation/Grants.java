@@ -45,7 +45,7 @@ public record Grants(
     /** Whether to ask for a new directory in this one. Makes room for it. */
     boolean wantIn(Node parent) {
 
-        if (delegations.of(parent) != null || delegations.demand.isShared(parent)) {
+        if (!delegations.areOffered() || delegations.of(parent) != null || delegations.demand.isShared(parent)) {
             return false;
         }
         makeRoom();
@@ -78,7 +78,6 @@ public record Grants(
                 found.node(),
                 create.path().anchored(null),
                 0,
-                delegations.areWide(),
                 delegations.batchChunks(),
                 cache.clock);
         held.renewed(granted.lease(), sent);
@@ -99,7 +98,7 @@ public record Grants(
         }
         List<Node> way = cache.way(node);
         Node directory = node.stat.isDirectory() || way.size() == 1 ? node : way.get(1);
-        if (!node.isLive() || delegations.of(node) != null) {
+        if (!delegations.areOffered() || !node.isLive() || delegations.of(node) != null) {
             return;
         }
         List<Demand.Work> delegated = delegations.held(Delegation::isKept).stream()
@@ -165,10 +164,9 @@ public record Grants(
         if (!inside.isEmpty()) {
             delegations.journal.drain();
         }
-        boolean wide = delegations.areWide();
         Transaction all = client.transaction();
         inside.forEach(held -> all.add(new LeaseOperation.End(held.lease)));
-        all.add(new LeaseOperation.Delegate(path, label, wide, wide ? filesLease.getAsLong() : 0));
+        all.add(new LeaseOperation.Delegate(path, label, true, filesLease.getAsLong()));
         Age sent = Age.fromNow(cache.clock);
         Outcome.Done granted;
         try {
@@ -184,12 +182,11 @@ public record Grants(
                 top,
                 path.anchored(null),
                 granted.revision(),
-                wide,
                 delegations.batchChunks(),
                 cache.clock);
         held.renewed(granted.lease(), sent);
         held.countChanges(inside.isEmpty() ? Demand.CHANGES_MIN : 0);
-        held.notePath(wide ? PATH_BYTES_GRANTED : Integer.MAX_VALUE);
+        held.notePath(PATH_BYTES_GRANTED);
         if (!delegations.hold(held, inside)) {
             delegations.end(held.lease);
         }

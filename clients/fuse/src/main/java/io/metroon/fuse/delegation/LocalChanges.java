@@ -257,10 +257,10 @@ final class LocalChanges {
                         ? open
                         : null;
         byte[] content = resized(file, size);
-        if ((large && start > node.stat.size()) || (content == null && !held.wide)) {
+        if (large && start > node.stat.size()) {
             return false;
         }
-        if ((large && !appends) || !held.wide) {
+        if (large && !appends) {
             file.written += from.remaining();
             if (file.written > ContentChange.BYTES_MAX || (joined == null && ++file.steps > STEPS_MAX)) {
                 return false;
@@ -278,10 +278,8 @@ final class LocalChanges {
                 })) {
             return true;
         }
-        // An older cluster takes only whole files.
-        ContentChange change = new ContentChange(
-                node, held.wide ? Kind.WRITES : Kind.REPLACES, path, held, held.wide ? start : 0, owners);
-        change.append(held.wide ? from : ByteBuffer.wrap(Objects.requireNonNull(content)));
+        ContentChange change = new ContentChange(node, Kind.WRITES, path, held, start, owners);
+        change.append(from);
         log(held, written(change, size, stamp(held)), Subject.changed(node));
         return true;
     }
@@ -457,8 +455,7 @@ final class LocalChanges {
     Optional<Found> link(Guard guard, Node node, Node parent, Octets name) {
         return locally(guard, parent, Use.CHANGES, held -> {
             Stat stat = node.stat;
-            if (!held.wide
-                    || !hasBytes(stat)
+            if (!hasBytes(stat)
                     || stat.nlink() >= Inodes.NAMES_MAX
                     || stat.size() > ContentChange.BYTES_MAX
                     || !reads.lacks(held, parent, name)) {
