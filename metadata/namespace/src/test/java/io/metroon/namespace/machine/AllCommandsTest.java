@@ -464,7 +464,9 @@ class AllCommandsTest {
     /** Prepares a command that is never chosen. What readers see must not change. */
     private void prepareAnother() {
         Namespace namespace = tester.namespace;
-        List<Long> before = below(FilePath.ROOT).stream().map(Stat::version).toList();
+        // The last command may have removed what the next draw would pick.
+        look();
+        List<Long> before = entries.stream().map(Stat::version).toList();
         boolean hadQuotas = namespace.quotas().getCount() > 0;
         Command stray = by(pick(USERS), command());
 
