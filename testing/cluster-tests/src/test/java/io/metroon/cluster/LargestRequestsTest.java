@@ -17,6 +17,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -41,7 +42,6 @@ import org.junit.jupiter.api.parallel.Isolated;
  * but it lives, and serves each form when it is sent alone.
  */
 @Tag("full")
-@Tag("limits")
 @Isolated
 class LargestRequestsTest {
     private static final int CLIENTS = 24;
@@ -68,6 +68,7 @@ class LargestRequestsTest {
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private String url = "";
     private boolean hasUsers;
+    private Instant beforeOverwrites = Instant.EPOCH;
 
     /** A request, which may be refused with a status of its own. In its body ' stands for a quote. */
     private record Form(String method, String path, String type, String body, int refusal, String... headers) {
@@ -86,7 +87,7 @@ class LargestRequestsTest {
         }
     }
 
-    private static List<Form> forms() {
+    private List<Form> forms() {
         String write = "{'op':'write','path':'/written/%','content':'" + CONTENT + "'}";
         String names = joined(200, i -> "<x:p" + i + "n".repeat(900) + "/>").replace(",", "");
         return List.of(
@@ -159,6 +160,11 @@ class LargestRequestsTest {
                 new Form("POST", "/v1/rollback", JSON, "{'path':'/large','snapshot':'again'}", 409),
                 new Form("POST", "/v1/undelete", JSON, "{'path':'" + DEEP + "/none'}", 404),
                 new Form("GET", "/v1/trash"),
+                new Form("GET", "/v1/versioning/kept" + DEEP),
+                padded("PATCH", "/v1/versioning/kept", "{'keepCount':1000}", 0),
+                new Form("GET", "/v1/versions/kept"),
+                new Form("POST", "/v1/versions/kept?at=" + beforeOverwrites),
+                new Form("DELETE", "/v1/versions/kept?before=2200-01-01T00:00:00Z"),
                 new Form("GET", "/v1/watch/?live=false&after=0"),
                 new Form("GET", "/v1/backup?content=false"),
                 new Form("PROPFIND", "/dav/large", "", "", 0, "Depth", "1"),
@@ -185,7 +191,7 @@ class LargestRequestsTest {
                 padded("POST", "/v1/space/move", "{'to':'" + "x".repeat(1_000) + "'}", 400),
                 padded("POST", "/v1/space/sweep", "{'part':255}", 0),
                 new Form("POST", "/v1/space/take-over"),
-                new Form("POST", "/v1/space/rotate-key"),
+                new Form("POST", "/v1/space/rotate-key", "", "", 400),
                 new Form("GET", "/v1/space/check"),
                 new Form("GET", "/v1/cluster/loss?node=1"),
                 new Form("GET", "/v1/cluster"),
@@ -227,6 +233,7 @@ class LargestRequestsTest {
         return new Form(method, path, JSON, json + PADDING, refusal);
     }
 
+    /** In the gate, so that the commit that adds a route fails. */
     @Test
     void everyRoute_hasAForm() throws IOException {
         Set<String> missing = new TreeSet<>();
@@ -245,10 +252,12 @@ class LargestRequestsTest {
     }
 
     @Test
+    @Tag("limits")
     void aNodeWith256MiB_answersOrRefuses_andLives() throws Exception {
         try (TestCluster cluster = TestCluster.startOptimized(1, 256)) {
             url = cluster.url(1);
             fill();
+            addVersions();
             forms().forEach(form -> sendFromAllClients(cluster, form));
             withClientsThatReadNothing(cluster);
             withHeadsThatWait(cluster, "");
@@ -379,6 +388,21 @@ class LargestRequestsTest {
             if (i < 40) {
                 requireServed(new Form("PUT", "/v1/fs/many/" + i + "?exists=ok", MANY));
             }
+        }
+    }
+
+    /** Old versions with long paths, and the most content that an entry holds. */
+    private void addVersions() {
+        requireServed(new Form("PUT", "/v1/fs/kept" + DEEP + "?type=directory&parents=true&exists=ok"));
+        requireServed(new Form("PATCH", "/v1/versioning/kept", "{'state':'enabled'}"));
+        writeKept("x");
+        beforeOverwrites = Instant.now();
+        writeKept("y");
+    }
+
+    private void writeKept(String letter) {
+        for (int i = 0; i < ENTRIES; i++) {
+            requireServed(new Form("PUT", "/v1/content/kept" + DEEP + "/" + i, BYTES, letter.repeat(65_536), 0));
         }
     }
 
