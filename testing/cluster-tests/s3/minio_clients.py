@@ -89,6 +89,8 @@ def by_mc(alias):
 Path("tree/d").mkdir(parents=True)
 for name in "f", "d/g":
     Path("tree", name).write_text(name)
+    # Metroon lists whole seconds, so "mc diff" would find a file of this second newer than its copy.
+    os.utime(Path("tree", name), (1e9, 1e9))
 faults = [f"{what}\n  MinIO:   {theirs}\n  Metroon: {ours}" for calls in (by_sdk, by_mc)
           for (what, theirs), (_, ours) in zip(calls("old"), calls("new"), strict=True) if theirs != ours]
 print(*faults, f"{len(faults)} differences", sep="\n")
