@@ -74,6 +74,9 @@ record Overload(
             cluster.kill(leader);
             cluster.run(SECOND);
             cluster.startNode(leader);
+            if (nodes == 1 && hardware.applyNanos() > 0) {
+                awaitReplay(cluster);
+            }
         }
         int before = cluster.answered();
         long began = cluster.nowNanos();
@@ -87,6 +90,15 @@ record Overload(
                 "the backlog outlasts the load",
                 cluster);
         return share;
+    }
+
+    /** No other node serves while a single one applies its log again, and that time depends on the log, not on the load. */
+    private void awaitReplay(SteadyCluster cluster) {
+        long replayNanos = cluster.chosenUpTo() * hardware.applyNanos();
+        require(
+                cluster.runUntil(() -> cluster.servingLeader() != 0, replayNanos + periodNanos()),
+                "the node does not serve after its restart",
+                cluster);
     }
 
     /** Together the two clients of a node fill its queue. */
