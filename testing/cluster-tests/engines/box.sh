@@ -45,7 +45,9 @@ in)
     exec nsenter -t "$(cat "$dir/pid")" -n -m -p -C -i -u env -i -C "$PWD" PATH="$PATH" HOME="$dir/home" "$@" ;;
 spawn) "$0" in "$dir" setsid -f "$@" </dev/null >>"$dir/var/log/${LOG:-${1##*/}}.log" 2>&1 ;;
 link) # The box becomes 10.23.0.N on the bridge br0 of the hub.
-    nsenter -t "$(cat "$1/pid")" -n ip link add "v$2-$$" up master br0 type veth peer eth0 netns "$(cat "$dir/pid")"
+    # Its hardware address outlasts a reboot, as a server's does. Otherwise its neighbours would send to the old one until their ARP entries expire.
+    printf -v address 02:00:00:23:00:%02x "$2"
+    nsenter -t "$(cat "$1/pid")" -n ip link add "v$2-$$" up master br0 type veth peer eth0 address "$address" netns "$(cat "$dir/pid")"
     "$0" in "$dir" sh -ec "ip addr add 10.23.0.$2/24 dev eth0; ip link set eth0 up; ip route add default via 10.23.0.254" ;;
 stop)
     [ -f "$dir/cgroups" ] || exit 0

@@ -7,7 +7,8 @@ here=$(dirname "$(realpath "$0")") dir=$(realpath -m "$2"); box=$here/box.sh roo
 case $1 in
 up)
     mkdir -p "$dir/share"
-    "$box" start "$dir/hub"; "$box" in "$dir/hub" sh -ec 'ip link add br0 up type bridge; ip addr add 10.23.0.254/24 dev br0'
+    # Without a hardware address of its own, the bridge would take that of a port, and change it when that server reboots.
+    "$box" start "$dir/hub"; "$box" in "$dir/hub" sh -ec 'ip link add br0 address 02:00:00:00:23:01 up type bridge; ip addr add 10.23.0.254/24 dev br0'
     for n in $(seq "${SERVERS:-3}"); do
         mkdir -p "$dir/files-$n"; cp -a "$root" "$dir/files-$n/root"
         (cd "$dir/files-$n/root/etc"; echo "files-$n" >hostname; echo nameserver 127.0.0.1 >resolv.conf

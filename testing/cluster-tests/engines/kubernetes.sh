@@ -107,7 +107,7 @@ imageGCHighThresholdPercent: 100
 evictionHard: {memory.available: 100Mi}
 END
     "$box" start "$w"; "$box" link "$w" "$dir/hub" "$n"
-    hub sh -c "ip route replace 10.23.$n.0/24 via 10.23.0.$n; ip neigh flush dev br0"
+    hub ip route replace "10.23.$n.0/24" via "10.23.0.$n"
     "$box" in "$w" sh -c "for m in 1 2 3 4 5; do [ \$m = $n ] || ip route add 10.23.\$m.0/24 via 10.23.0.\$m; done"
     # The kubelet sets these global sysctls. It gets plain files instead.
     "$box" in "$w" bash -ec 'for key in /proc/sys/{vm/{overcommit_memory,panic_on_oom},kernel/{panic,panic_on_oops,keys/root_max{keys,bytes}}}; do

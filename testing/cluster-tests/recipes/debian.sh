@@ -120,6 +120,7 @@ disasters() {
         systemctl poweroff"
     within 120 grep -q 'has been shut down' "$DIR/files-1/var/log/console.log"
     "$engines/debian.sh" boot "$DIR" 1
+    says hello on 2 'metroon ls /'
     # An upgrade hands the mount over, a crash doesn't end it, and its processes stay in its unit.
     # shellcheck disable=SC2016 # expanded on the server
     on 1 'exec 7</mnt/m/state; pid=$(echo /root/.metroon/mounts/m-*/pid); old=$(cat $pid)
