@@ -5,9 +5,13 @@ import io.metroon.client.ClusterChange;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.OutcomeUnknownException;
+import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.StoreId;
 import io.metroon.content.ContentStoreProvider;
+import io.metroon.node.NodeRun;
 import io.metroon.node.bootstrap.ClusterSecrets;
+import io.metroon.node.bootstrap.MembersClient;
+import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ConfigException;
 import io.metroon.node.config.ContentSettings;
@@ -18,6 +22,7 @@ import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
 import io.metroon.replica.log.NodeIdentity;
+import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -194,7 +199,7 @@ public final class FirstStart {
         boolean replacesLearner = cluster.nodes().stream()
                 .anyMatch(node -> node.id().equals(String.valueOf(replaced))
                         && node.membership().role().equals("learner"));
-        StoreId identity = founding.cluster().formatNewcomer(config.node(), config.data());
+        StoreId identity = founding.cluster().formatNewcomer(config.node(), config.data(), epochToJoinFrom(cluster));
         ClusterChange.Newcomer newcomer = new ClusterChange.Newcomer(
                 config.node(),
                 identity.toString(),
@@ -212,6 +217,35 @@ public final class FirstStart {
                 empty.clear();
             }
             throw e;
+        }
+    }
+
+    /** A new node learns from the members of the epoch in its directory, and those of {@code cluster.yaml} may all have left. */
+    private EpochConfig epochToJoinFrom(Cluster cluster) throws LocalClusterException {
+        List<NodeConfig.Addresses> running = cluster.nodes().stream()
+                .filter(node -> !node.role().equals("unreachable"))
+                .map(node -> new NodeConfig.Addresses(
+                        Integer.parseInt(node.id()),
+                        Address.parse(node.http().replaceFirst("^https?://", "")),
+                        Address.parse(node.peer())))
+                .toList();
+        Vertx vertx = NodeRun.vertx(config);
+        try {
+            return MembersClient.newestEpoch(vertx, config, founding.cluster(), running);
+        } catch (IOException untold) {
+            // Early releases don't tell their epoch. The first epoch is enough while one of its members runs.
+            EpochConfig first = founding.cluster().epoch();
+            if (running.stream()
+                    .anyMatch(node -> node.node() != config.node()
+                            && first.member(node.node()).isPresent())) {
+                return first;
+            }
+            throw LocalClusterException.refused(
+                    "EHOSTUNREACH",
+                    "node " + config.node() + " can't get the current members, so nothing was changed: "
+                            + untold.getMessage());
+        } finally {
+            vertx.close().await();
         }
     }
 

@@ -54,6 +54,16 @@ final class Machines implements AutoCloseable {
         }
     }
 
+    /** Makes the files of one more machine, as {@code metroon config add} does. */
+    int add() throws IOException {
+        int node = members.size() + 1;
+        members.add(new NodeConfig.Addresses(node, Address.loopback(freePort()), Address.loopback(freePort())));
+        Files.createDirectories(config(node).resolveSibling("."));
+        NodeConfigFile.write(config(node), new NodeConfig(node, data(node), members));
+        Files.copy(config(1).resolveSibling(Founding.NAME), config(node).resolveSibling(Founding.NAME));
+        return node;
+    }
+
     private static int freePort() throws IOException {
         for (; ; ) {
             int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);

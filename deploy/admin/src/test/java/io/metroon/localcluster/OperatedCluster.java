@@ -2,8 +2,10 @@ package io.metroon.localcluster;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.localcluster.released.BucketServer;
 import io.metroon.node.MetroonNode;
+import io.metroon.node.bootstrap.MembersClient;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ContentSettings;
@@ -264,7 +266,9 @@ final class OperatedCluster implements AutoCloseable {
 
     private void join(int node, String method, String target, ContentSettings content) throws IOException {
         createDisks(node);
-        String store = founding.formatNewcomer(node, directory(node)).toString();
+        NodeConfig asking = new NodeConfig(node, directory(node), addresses());
+        EpochConfig known = MembersClient.newestEpoch(vertx, asking, founding, addresses());
+        String store = founding.formatNewcomer(node, directory(node), known).toString();
         NodeConfig.Addresses seen = machine(node).seen;
         String member = JSON.createObjectNode()
                 .put("node", node)

@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.client.Cluster;
+import io.metroon.client.ClusterChange;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonException;
 import io.metroon.localcluster.QuorumRecovery.Survivor;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
+import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfigFile;
+import io.metroon.node.config.SecretFile;
 import io.metroon.replica.snapshot.BackupFile;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -134,6 +138,50 @@ class SeveralMachinesTest {
                 .atMost(TIMEOUT)
                 .ignoreExceptions()
                 .until(() -> History.of(archive, null).newest() >= revision);
+    }
+
+    @Test
+    @Tag("full")
+    void aNode_joins_afterAllFirstMembersHaveLeft() throws Exception {
+        try (Machines machines = new Machines(temporary, 1)) {
+            machines.firstStart(1).init();
+            machines.start(1);
+            try (MetroonClient client = machines.client(1)) {
+                client.blocking().putContent("/large", LARGE);
+                joinAsSecondVoter(machines, machines.add(), client);
+            }
+            try (MetroonClient client = machines.client(2)) {
+                Awaitility.await()
+                        .atMost(TIMEOUT)
+                        .ignoreExceptionsInstanceOf(MetroonException.class)
+                        .until(() -> client.blocking().change(new ClusterChange.Remove(1)), Objects::nonNull);
+                client.blocking().createDirectory("/later");
+                machines.wipe(1);
+                joinAsSecondVoter(machines, machines.add(), client);
+
+                int mistyped = machines.add();
+                Path file = machines.config(mistyped).resolveSibling(Founding.NAME);
+                Files.writeString(
+                        file, Files.readString(file).replace(Founding.read(file).secret(), SecretFile.draw()));
+                assertThatExceptionOfType(LocalClusterException.class)
+                        .isThrownBy(() ->
+                                machines.firstStart(mistyped).join(client, null, LossConsent.NONE, false, line -> {}))
+                        .withMessageContainingAll("nothing was changed", "node 2", "can't prove it");
+                assertThat(machines.data(mistyped)).doesNotExist();
+                assertThat(client.blocking().cluster().nodes()).hasSize(2);
+            }
+            try (MetroonClient client = machines.client(3)) {
+                assertThat(client.blocking().getContent("/large")).isEqualTo(LARGE);
+            }
+        }
+    }
+
+    private static void joinAsSecondVoter(Machines machines, int node, MetroonClient client) throws Exception {
+        machines.firstStart(node).join(client, null, LossConsent.NONE, false, line -> {});
+        machines.start(node);
+        Awaitility.await()
+                .atMost(TIMEOUT)
+                .until(() -> seen(client, 2).membership().role().equals("voter"));
     }
 
     @Test

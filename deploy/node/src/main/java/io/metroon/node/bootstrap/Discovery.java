@@ -14,14 +14,11 @@ import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.peer.PeerKeys;
-import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.log.NodeIdentity;
-import io.metroon.replica.transport.PeerSecret;
 import io.netty.handler.codec.http.QueryStringEncoder;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -81,13 +78,13 @@ final class Discovery {
      */
     record Plan(String secret, @Nullable Founding founding, Nodes nodes, Set<Integer> learners, Objection objection) {
         PeerKeys keys(Vertx vertx, NodeConfig config) throws IOException {
-            return new PeerKeys(
-                    config.node(),
+            return MembersClient.keys(
+                    vertx,
+                    config,
                     founding == null
                             ? PeerKeys.NO_CLUSTER
                             : founding.cluster().cluster().toString(),
-                    PeerSecret.of(secret.getBytes(StandardCharsets.UTF_8)),
-                    config.isHttps() ? NodeCertificates.of(vertx, config) : null);
+                    secret);
         }
     }
 

@@ -5,17 +5,21 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.consensus.epoch.ClusterId;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.StoreId;
+import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
 import io.metroon.node.peer.PeerKeys;
+import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.log.EpochConfigCodec;
+import io.metroon.replica.transport.PeerSecret;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -67,6 +71,31 @@ public final class MembersClient {
 
     MembersClient(Vertx vertx, PeerKeys keys) {
         client = new PeerClient(vertx, keys, 1, TIMEOUT_MILLIS);
+    }
+
+    static PeerKeys keys(Vertx vertx, NodeConfig config, String cluster, String secret) throws IOException {
+        return new PeerKeys(
+                config.node(),
+                cluster,
+                PeerSecret.of(secret.getBytes(StandardCharsets.UTF_8)),
+                config.isHttps() ? NodeCertificates.of(vertx, config) : null);
+    }
+
+    /**
+     * The newest epoch that one of these members knows. The node that asks need not be a member.
+     *
+     * @throws IOException with the reason of each, if none tells its epoch
+     */
+    public static EpochConfig newestEpoch(
+            Vertx vertx, NodeConfig asking, ClusterBootstrap cluster, List<NodeConfig.Addresses> members)
+            throws IOException {
+        PeerKeys keys = keys(vertx, asking, cluster.cluster().toString(), cluster.secret());
+        List<Answer> answers = new MembersClient(vertx, keys).ask(members);
+        return running(answers).stream()
+                .filter(node -> node.cluster().equals(cluster.cluster()))
+                .findFirst()
+                .orElseThrow(() -> new IOException(describe(answers)))
+                .epoch();
     }
 
     /** Asks all at once. */

@@ -147,13 +147,25 @@ public final class ClusterBootstrap {
     /**
      * Formats the directory of a node that joins later, with a new identity, which has never voted.
      *
+     * @param known an epoch from before its admission. The node calls only members of that epoch, so one of them must still run
      * @return that identity, for the request to the cluster
      * @throws IOException as for a founding member
      */
-    public StoreId formatNewcomer(int node, Path directory) throws IOException {
+    public StoreId formatNewcomer(int node, Path directory, EpochConfig known) throws IOException {
         StoreId store = drawStore();
-        format(new NodeIdentity(cluster, node, store), directory, 0);
+        new ClusterBootstrap(cluster, secret, known, founded)
+                .format(new NodeIdentity(cluster, node, store), directory, 0);
         return store;
+    }
+
+    /**
+     * The same with the first epoch.
+     *
+     * @deprecated the node can't catch up once all first members have left: pass the current epoch
+     */
+    @Deprecated
+    public StoreId formatNewcomer(int node, Path directory) throws IOException {
+        return formatNewcomer(node, directory, epoch);
     }
 
     void format(NodeIdentity identity, Path directory, long snapshotSlot) throws IOException {
