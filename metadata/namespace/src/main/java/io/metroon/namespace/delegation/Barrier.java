@@ -188,15 +188,16 @@ public record Barrier(
                     query instanceof Query.GetOwnerUsage usage && !usage.group() && usage.only() != null
                             ? mayWriteAs(tree.view(), usage.only())
                             : openTo(tree);
-            ofQuery(tree, Reach.ANSWERING, concerned)
-                    .requireNoneAt(FilePath.ROOT, tree.permissions().scope(), Reach.ANSWERING);
+            requireNoneAnywhere(tree, concerned);
             if (query instanceof Query.At now) {
                 check(now.query(), tree);
             }
+        } else if (query instanceof Query.GetSnapshotCost cost) {
+            // The snapshot's entries may have moved anywhere, and copies anywhere may share their bytes.
+            requireNoneAnywhere(tree, openTo(tree));
+            walk(tree, cost.path(), true, Reach.NONE);
         } else if (query instanceof Operation.OnPath one) {
-            boolean sums = query instanceof Query.GetDirectoryUsage
-                    || query instanceof Query.GetSubdirectoryUsage
-                    || query instanceof Query.GetSnapshotCost;
+            boolean sums = query instanceof Query.GetDirectoryUsage || query instanceof Query.GetSubdirectoryUsage;
             if (!sums) {
                 Kinds.requireAmong(
                         query,
@@ -242,6 +243,11 @@ public record Barrier(
                 || (query instanceof ObjectQuery.Bucket bucket && bucket.use() == ObjectQuery.Bucket.Use.PEEK))) {
             walk(tree, query.path(), false, Reach.NONE);
         }
+    }
+
+    private static void requireNoneAnywhere(VisibleTree tree, Predicate<DelegationRow> concerned) {
+        ofQuery(tree, Reach.ANSWERING, concerned)
+                .requireNoneAt(FilePath.ROOT, tree.permissions().scope(), Reach.ANSWERING);
     }
 
     private static void walk(VisibleTree tree, FilePath path, boolean follow, Reach reach) {

@@ -109,6 +109,22 @@ class DelegationTest {
     }
 
     @Test
+    void theCostOfASnapshot_waitsForTheHolderOfADirectoryThatHasMovedOut() {
+        end();
+        tester.must(content("/a/b/f", "text"), take("/a", "t"), rename("/a/b", "/other/b", Command.RenameMode.REPLACE));
+        lease = lease(tester.run(delegate("/other/b"))).id();
+        Query cost = new Query.GetSnapshotCost(path("/a"), Name.of("t"));
+        Reply waiting = tester.askFresh(cost);
+
+        assertThat(((Reply.SnapshotCost) tester.ask(cost)).bytes()).isZero();
+        tester.must(stamped(lease, 0, 0, Tester.delete("/other/b/f")));
+        end();
+
+        assertThat(((Reply.SnapshotCost) tester.askFresh(cost)).bytes()).isEqualTo(4);
+        assertThat(waiting).isInstanceOf(Reply.Delegated.class);
+    }
+
+    @Test
     void reads_waitOnlyIfTheyCouldMissAChange() {
         assertThat(List.of(
                         new Query.GetStat(path("/way"), true, false),
@@ -409,6 +425,8 @@ class DelegationTest {
         tester.load(tester.snapshot());
 
         assertThat(holdsUp(EVERYTHING)).isFalse();
+        assertThat(tester.askFresh(new Query.GetSnapshotCost(path("/a"), Name.of("s"))))
+                .isInstanceOf(Reply.SnapshotCost.class);
         assertThat(readsFromAbove().map(tester::askFresh))
                 .doesNotHaveAnyElementsOfTypes(Reply.Delegated.class, Refusal.class);
         assertThat(Stream.of(
