@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.client.loopback.Fault;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Exit codes, endpoints, help, and commands for the whole cluster. */
@@ -77,8 +81,25 @@ class CommandLineTest {
         }
         assertThat(metroon.run("ls", "--endpoints", "127.0.0.1:" + port, "/")).isEqualTo(ExitCode.UNAVAILABLE);
         assertThat(metroon.err())
-                .contains("start a cluster with \"metroon up\"")
+                .contains("nothing listens at http://127.0.0.1:" + port, "start a cluster with \"metroon up\"")
                 .hasLineCount(1);
+    }
+
+    /** Linux drops a connection for which the backlog has no room, as a firewall would. */
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aSilentNode_isNotCalledAbsent() throws IOException {
+        try (ServerSocket full = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+                Socket first = new Socket();
+                Socket second = new Socket()) {
+            first.connect(full.getLocalSocketAddress(), 10_000);
+            second.connect(full.getLocalSocketAddress(), 10_000);
+            String url = "http://127.0.0.1:" + full.getLocalPort();
+            assertThat(metroon.run("ls", "--endpoints", url, "/")).isEqualTo(ExitCode.UNAVAILABLE);
+            assertThat(metroon.err())
+                    .contains("no answer within 1000 ms at " + url)
+                    .hasLineCount(1);
+        }
     }
 
     @Test

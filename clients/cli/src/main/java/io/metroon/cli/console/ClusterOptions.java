@@ -7,16 +7,22 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.ConnectException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -353,10 +359,17 @@ public final class ClusterOptions {
      * @throws UnavailableException if no node does
      */
     public String listener() {
-        return nodes().stream()
-                .filter(ClusterOptions::listens)
-                .findFirst()
-                .orElseThrow(() -> new UnavailableException("nothing listens at " + urls() + "; " + advice()));
+        Map<String, StringJoiner> failures = new LinkedHashMap<>();
+        for (String url : nodes()) {
+            Optional<String> failure = probe(url);
+            if (failure.isEmpty()) {
+                return url;
+            }
+            failures.computeIfAbsent(failure.get(), cause -> new StringJoiner(",", cause + " at ", "; "))
+                    .add(url);
+        }
+        throw new UnavailableException(
+                failures.values().stream().map(String::valueOf).collect(Collectors.joining()) + advice());
     }
 
     private String advice() {
@@ -371,7 +384,7 @@ public final class ClusterOptions {
     /** As {@link #listener()}, but tries until {@code --timeout} is over, which has this default. */
     public String awaitListener(int seconds) throws InterruptedException {
         long deadline = System.nanoTime() + timeout(seconds).toNanos();
-        while (nodes().stream().noneMatch(ClusterOptions::listens) && deadline - System.nanoTime() > 0) {
+        while (nodes().stream().allMatch(url -> probe(url).isPresent()) && deadline - System.nanoTime() > 0) {
             TimeUnit.MILLISECONDS.sleep(PROBE_MILLIS);
         }
         return listener();
@@ -385,14 +398,21 @@ public final class ClusterOptions {
                 .toList();
     }
 
-    private static boolean listens(String url) {
+    /** Why a connection fails; empty if the node accepts it. */
+    private static Optional<String> probe(String url) {
         URI uri = URI.create(url);
         int port = uri.getPort() >= 0 ? uri.getPort() : "https".equals(uri.getScheme()) ? 443 : 80;
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(uri.getHost(), port), PROBE_MILLIS);
-            return true;
-        } catch (IOException nobody) {
-            return false;
+            return Optional.empty();
+        } catch (ConnectException refused) {
+            return Optional.of("nothing listens");
+        } catch (SocketTimeoutException silent) {
+            return Optional.of("no answer within " + PROBE_MILLIS + " ms");
+        } catch (UnknownHostException unknown) {
+            return Optional.of("unknown host");
+        } catch (IOException other) {
+            return Optional.of(String.valueOf(other.getMessage()));
         }
     }
 }
