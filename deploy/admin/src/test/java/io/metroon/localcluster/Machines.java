@@ -20,9 +20,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
@@ -35,6 +37,7 @@ final class Machines implements AutoCloseable {
 
     private final Path root;
     private final List<NodeConfig.Addresses> members = new ArrayList<>();
+    private final Set<Integer> ports = new HashSet<>();
     private final Vertx vertx = Vertx.vertx();
     private final Map<Integer, String> running = new HashMap<>();
 
@@ -64,11 +67,14 @@ final class Machines implements AutoCloseable {
         return node;
     }
 
-    private static int freePort() throws IOException {
+    /** A port stays free until its node starts, so each is given out only once. */
+    private int freePort() throws IOException {
         for (; ; ) {
             int port = ThreadLocalRandom.current().nextInt(FIRST_PORT, LAST_PORT);
             try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
+                if (ports.add(socket.getLocalPort())) {
+                    return port;
+                }
             } catch (IOException taken) {
                 // Another one.
             }
