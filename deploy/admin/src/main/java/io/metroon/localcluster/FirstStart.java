@@ -8,6 +8,7 @@ import io.metroon.client.OutcomeUnknownException;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.StoreId;
 import io.metroon.content.ContentStoreProvider;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.node.NodeRun;
 import io.metroon.node.bootstrap.ClusterSecrets;
 import io.metroon.node.bootstrap.MembersClient;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -224,20 +226,19 @@ public final class FirstStart {
     private EpochConfig epochToJoinFrom(Cluster cluster) throws LocalClusterException {
         List<NodeConfig.Addresses> running = cluster.nodes().stream()
                 .filter(node -> !node.role().equals("unreachable"))
-                .map(node -> new NodeConfig.Addresses(
-                        Integer.parseInt(node.id()),
-                        Address.parse(node.http().replaceFirst("^https?://", "")),
-                        Address.parse(node.peer())))
+                .map(this::addresses)
                 .toList();
         Vertx vertx = NodeRun.vertx(config);
         try {
             return MembersClient.newestEpoch(vertx, config, founding.cluster(), running);
         } catch (IOException untold) {
-            // Early releases don't tell their epoch. The first epoch is enough while one of its members runs.
+            // The first epoch is enough while one of its members runs.
             EpochConfig first = founding.cluster().epoch();
-            if (running.stream()
-                    .anyMatch(node -> node.node() != config.node()
-                            && first.member(node.node()).isPresent())) {
+            if (cluster.nodes().stream()
+                    .filter(node -> !node.role().equals("unreachable") && !canAsk(node))
+                    .map(node -> Integer.parseInt(node.id()))
+                    .anyMatch(
+                            node -> node != config.node() && first.member(node).isPresent())) {
                 return first;
             }
             throw LocalClusterException.refused(
@@ -247,6 +248,25 @@ public final class FirstStart {
         } finally {
             vertx.close().await();
         }
+    }
+
+    /** Releases before level 13 don't tell their epoch, and an operator may install this node's certificates after the join. */
+    private boolean canAsk(Cluster.Node member) {
+        return member.release().map(Cluster.Release::newestLevel).orElse(0) >= FeatureLevel.THIRTEENTH
+                && Stream.concat(
+                                Stream.ofNullable(config.tls()),
+                                Stream.ofNullable(config.http().tls()))
+                        .allMatch(tls -> Files.exists(tls.certificate()));
+    }
+
+    /** Prefers this node's settings, as the running node does. Behind NAT they differ from the addresses that a member reports. */
+    private NodeConfig.Addresses addresses(Cluster.Node node) {
+        int number = Integer.parseInt(node.id());
+        return config.members().stream()
+                .filter(member -> member.node() == number && number != config.node())
+                .findAny()
+                .orElseGet(() -> new NodeConfig.Addresses(
+                        number, Address.parse(node.http().replaceFirst("^https?://", "")), Address.parse(node.peer())));
     }
 
     private void requireAdmissible(Cluster cluster, @Nullable Integer replaced) throws LocalClusterException {

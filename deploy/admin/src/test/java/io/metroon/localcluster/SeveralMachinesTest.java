@@ -11,8 +11,10 @@ import io.metroon.localcluster.QuorumRecovery.Survivor;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
 import io.metroon.node.config.Founding;
+import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.SecretFile;
+import io.metroon.node.config.TlsFiles;
 import io.metroon.replica.snapshot.BackupFile;
 import java.io.OutputStream;
 import java.net.InetAddress;
@@ -149,6 +151,7 @@ class SeveralMachinesTest {
             try (MetroonClient client = machines.client(1)) {
                 client.blocking().putContent("/large", LARGE);
                 joinAsSecondVoter(machines, machines.add(), client);
+                aWrongSecretIsRefused(machines, client);
             }
             try (MetroonClient client = machines.client(2)) {
                 Awaitility.await()
@@ -158,22 +161,67 @@ class SeveralMachinesTest {
                 client.blocking().createDirectory("/later");
                 machines.wipe(1);
                 joinAsSecondVoter(machines, machines.add(), client);
-
-                int mistyped = machines.add();
-                Path file = machines.config(mistyped).resolveSibling(Founding.NAME);
-                Files.writeString(
-                        file, Files.readString(file).replace(Founding.read(file).secret(), SecretFile.draw()));
-                assertThatExceptionOfType(LocalClusterException.class)
-                        .isThrownBy(() ->
-                                machines.firstStart(mistyped).join(client, null, LossConsent.NONE, false, line -> {}))
-                        .withMessageContainingAll("nothing was changed", "node 2", "can't prove it");
-                assertThat(machines.data(mistyped)).doesNotExist();
-                assertThat(client.blocking().cluster().nodes()).hasSize(2);
+                aWrongSecretIsRefused(machines, client);
             }
-            try (MetroonClient client = machines.client(3)) {
+            try (MetroonClient client = machines.client(4)) {
                 assertThat(client.blocking().getContent("/large")).isEqualTo(LARGE);
             }
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aJoin_callsTheMembers_whereTheNodeWillCallThem() throws Exception {
+        try (Machines machines = new Machines(temporary, 1);
+                MetroonClient client = machines.client(1)) {
+            machines.firstStart(1).init();
+            machines.start(1);
+            int node = machines.add();
+            String elsewhere = machines.peer(machines.add()).toString();
+            Path file = machines.config(node);
+            Files.writeString(
+                    file,
+                    Files.readString(file)
+                            .replace(NodeConfigFile.read(file).member(1).http().toString(), elsewhere));
+
+            assertThatExceptionOfType(LocalClusterException.class)
+                    .isThrownBy(() -> machines.firstStart(node).join(client, null, LossConsent.NONE, false, line -> {}))
+                    .withMessageContainingAll("nothing was changed", elsewhere);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aNodeWhoseCertificateIsNotInstalledYet_joinsThroughAFirstMember() throws Exception {
+        try (Machines machines = new Machines(temporary, 1);
+                MetroonClient client = machines.client(1)) {
+            machines.firstStart(1).init();
+            machines.start(1);
+            Path file = machines.config(machines.add());
+            NodeConfig plain = NodeConfigFile.read(file);
+            Path missing = file.resolveSibling("missing.pem");
+            NodeConfigFile.write(file, plain.with(new TlsFiles(missing, missing, missing)));
+
+            machines.firstStart(2).join(client, null, LossConsent.NONE, false, line -> {});
+
+            NodeConfigFile.write(file, plain);
+            machines.start(2);
+            Awaitility.await()
+                    .atMost(TIMEOUT)
+                    .until(() -> seen(client, 2).membership().role().equals("voter"));
+        }
+    }
+
+    private static void aWrongSecretIsRefused(Machines machines, MetroonClient client) throws Exception {
+        int mistyped = machines.add();
+        Path file = machines.config(mistyped).resolveSibling(Founding.NAME);
+        Files.writeString(
+                file, Files.readString(file).replace(Founding.read(file).secret(), SecretFile.draw()));
+        assertThatExceptionOfType(LocalClusterException.class)
+                .isThrownBy(() -> machines.firstStart(mistyped).join(client, null, LossConsent.NONE, false, line -> {}))
+                .withMessageContainingAll("nothing was changed", "node 2", "can't prove it");
+        assertThat(machines.data(mistyped)).doesNotExist();
+        assertThat(client.blocking().cluster().nodes()).hasSize(2);
     }
 
     private static void joinAsSecondVoter(Machines machines, int node, MetroonClient client) throws Exception {
