@@ -10,8 +10,10 @@ import java.util.List;
  * Immutable.
  *
  * @param ranges in no order, disjoint or not
+ * @param tables a bit for each first byte, modulo 64, that a key in a range can have. Each written row is looked up here, and most are in
+ *     tables without a range
  */
-record EmptyRanges(List<Range> ranges) {
+record EmptyRanges(List<Range> ranges, long tables) {
     static final EmptyRanges NONE = new EmptyRanges(List.of());
 
     /** Scans from more places than this at the same time are not remembered. */
@@ -26,6 +28,24 @@ record EmptyRanges(List<Range> ranges) {
         boolean contains(byte[] key) {
             return Arrays.compareUnsigned(from, key) <= 0 && Arrays.compareUnsigned(key, to) < 0;
         }
+    }
+
+    private EmptyRanges(List<Range> ranges) {
+        this(ranges, tablesOf(ranges));
+    }
+
+    private static long tablesOf(List<Range> ranges) {
+        long tables = 0;
+        for (Range range : ranges) {
+            for (int table = tableOf(range.from()); table <= tableOf(range.to()); table++) {
+                tables |= 1L << table;
+            }
+        }
+        return tables;
+    }
+
+    private static int tableOf(byte[] key) {
+        return key.length == 0 ? 0 : Byte.toUnsignedInt(key[0]);
     }
 
     /** The first key from this one on that may have a row. */
@@ -57,6 +77,9 @@ record EmptyRanges(List<Range> ranges) {
 
     /** A row was written under this key. */
     EmptyRanges without(byte[] key) {
+        if ((tables & 1L << tableOf(key)) == 0) {
+            return this;
+        }
         for (Range range : ranges) {
             if (range.contains(key)) {
                 List<Range> less = new ArrayList<>(ranges);

@@ -42,6 +42,12 @@ public final class NamespaceStore implements View, AutoCloseable {
      * of some 12,000 creates.
      */
     private static final int CHANGES_MAX = 25_000;
+    /**
+     * So many changes of a row that is in the tree already count as one. Each entry rewrites the sums of all directories above it, which
+     * reads no run. At full weight these would make a small run every few hundred entries, and merges would copy it again and again.
+     */
+    private static final int REWRITES_A_CHANGE = 8;
+
     /** Trees that are being written. */
     private static final int LEAVING_MAX = 2;
 
@@ -72,6 +78,7 @@ public final class NamespaceStore implements View, AutoCloseable {
     private final Deque<Leaving> leaving = new ArrayDeque<>();
 
     private int changes;
+    private int rewrites;
     private StateHeader head = StateHeader.EMPTY;
     private boolean loaded;
     private @Nullable Layers published;
@@ -189,6 +196,9 @@ public final class NamespaceStore implements View, AutoCloseable {
     private byte @Nullable [] write(byte[] place, byte @Nullable [] value) {
         byte[] before = set(place, value);
         undos.add(new Undo(place, before));
+        if (before == null || ++rewrites % REWRITES_A_CHANGE == 0) {
+            changes++;
+        }
         return before;
     }
 
@@ -197,7 +207,6 @@ public final class NamespaceStore implements View, AutoCloseable {
     }
 
     private void changed(Table table, byte[] key) {
-        changes++;
         recentChanges.note(table, key, head.revision() + 1); // that of the entry under way, or a lower one
     }
 

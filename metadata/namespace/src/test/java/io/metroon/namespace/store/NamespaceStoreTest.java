@@ -2,6 +2,7 @@ package io.metroon.namespace.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.run.Run;
 import io.metroon.namespace.run.SortedRows;
@@ -10,6 +11,8 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NamespaceStoreTest extends NamespaceStoreContract {
     @Override
@@ -71,6 +74,21 @@ class NamespaceStoreTest extends NamespaceStoreContract {
                 store.publish(StateHeader.EMPTY);
             }
             assertThat(files.bytes()).isLessThan(50_000);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10,200000", "1000000,25000"})
+    void aSmallTree_isWrittenAfterBoundedChanges_laterIfTheyRepeatTheSameRows(int rows, int expected) {
+        CountedRunFiles files = new CountedRunFiles();
+        try (NamespaceStore store = new NamespaceStore(files, Runnable::run, 1 << 30)) {
+            int changes = 0;
+            for (; files.runs.isEmpty() && changes < 2 * expected; changes++) {
+                store.put(Table.USAGE, ByteWriter.key(changes % rows), ByteWriter.key(changes));
+                store.publish(StateHeader.EMPTY);
+            }
+
+            assertThat(changes).isBetween(expected - 100, expected + 100);
         }
     }
 
