@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
@@ -249,10 +250,12 @@ public final class ChunkDirectory {
 
     /** Whether there is a complete and undamaged copy. Reads all of it. */
     public boolean isSound(Chunk chunk) throws IOException {
-        try {
-            readWhole(chunk);
+        try (FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ)) {
+            ChunkFormat.verify(chunk, channel.size(), Channels.newInputStream(channel));
+            unmark(chunk);
             return true;
-        } catch (ContentStoreException e) {
+        } catch (IOException e) {
+            ContentStoreException unused = unreadable(chunk, e); // marks damage, and tells the disk
             return false;
         }
     }

@@ -2,9 +2,10 @@ package io.metroon.content;
 
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
-import java.util.Arrays;
+import java.security.MessageDigest;
 import java.util.zip.CRC32C;
 
 /**
@@ -143,9 +144,7 @@ public final class ChunkFormat {
         byte[] bytes = new byte[length];
         for (int block = span.block(), at = 0; at < span.bytes(); block++, at += BLOCK_BYTES + CRC_BYTES) {
             int held = Math.min(BLOCK_BYTES, chunk.length() - block * BLOCK_BYTES);
-            if (blocks.getInt(at + held) != crc(chunk, block, blocks.slice(at, held))) {
-                throw damaged(chunk, "block " + block + " has the wrong checksum");
-            }
+            requireChecksum(chunk, block, blocks, at, held);
             int from = Math.max(offset, block * BLOCK_BYTES);
             int to = Math.min(offset + length, block * BLOCK_BYTES + held);
             blocks.get(at + from - block * BLOCK_BYTES, bytes, from - offset, to - from);
@@ -159,21 +158,54 @@ public final class ChunkFormat {
      * @throws ContentStoreException DAMAGED if header, length, a checksum or the hash is wrong
      */
     public static byte[] decodeWhole(Chunk chunk, byte[] file) throws ContentStoreException {
-        byte[] header = Arrays.copyOf(file, Math.min(file.length, HEADER_BYTES));
-        ByteBuffer expected = ByteBuffer.allocate(HEADER_BYTES).put(MAGIC).putShort((short) FORMAT);
-        expected.putShort((short) 0).putInt(chunk.length());
-        if (file.length != fileBytes(chunk.length()) || !Arrays.equals(header, expected.array())) {
-            throw damaged(chunk, "not a file of a chunk of " + chunk.length() + " bytes");
-        }
+        requireHeader(chunk, file.length, ByteBuffer.wrap(file, 0, Math.min(file.length, HEADER_BYTES)));
         byte[] bytes = decode(
                 chunk,
                 0,
                 chunk.length(),
                 ByteBuffer.wrap(file).position(HEADER_BYTES).slice());
-        if (!Hashes.match(chunk, bytes)) {
+        requireHash(chunk, Hashes.of(bytes));
+        return bytes;
+    }
+
+    /**
+     * Makes the checks of {@link #decodeWhole} one block at a time. The scrub never ends, and arrays of whole chunks would keep the garbage
+     * collector marking the heap.
+     */
+    static void verify(Chunk chunk, long fileBytes, InputStream file) throws IOException {
+        requireHeader(chunk, fileBytes, ByteBuffer.wrap(file.readNBytes(HEADER_BYTES)));
+        MessageDigest hash = Hashes.sha256();
+        byte[] bytes = new byte[Math.min(BLOCK_BYTES, chunk.length()) + CRC_BYTES];
+        for (int block = 0; block < blocks(chunk.length()); block++) {
+            int held = Math.min(BLOCK_BYTES, chunk.length() - block * BLOCK_BYTES);
+            if (file.readNBytes(bytes, 0, held + CRC_BYTES) < held + CRC_BYTES) {
+                throw damaged(chunk, "the file ends in block " + block);
+            }
+            requireChecksum(chunk, block, ByteBuffer.wrap(bytes), 0, held);
+            hash.update(bytes, 0, held);
+        }
+        requireHash(chunk, hash.digest());
+    }
+
+    private static void requireHeader(Chunk chunk, long fileBytes, ByteBuffer header) throws ContentStoreException {
+        ByteBuffer expected = ByteBuffer.allocate(HEADER_BYTES).put(MAGIC).putShort((short) FORMAT);
+        expected.putShort((short) 0).putInt(chunk.length());
+        if (fileBytes != fileBytes(chunk.length()) || !header.equals(expected.flip())) {
+            throw damaged(chunk, "not a file of a chunk of " + chunk.length() + " bytes");
+        }
+    }
+
+    private static void requireChecksum(Chunk chunk, int block, ByteBuffer blocks, int at, int length)
+            throws ContentStoreException {
+        if (blocks.getInt(at + length) != crc(chunk, block, blocks.slice(at, length))) {
+            throw damaged(chunk, "block " + block + " has the wrong checksum");
+        }
+    }
+
+    private static void requireHash(Chunk chunk, byte[] hash) throws ContentStoreException {
+        if (!MessageDigest.isEqual(hash, chunk.hash())) {
             throw damaged(chunk, "the bytes have the wrong hash");
         }
-        return bytes;
     }
 
     private static ContentStoreException damaged(Chunk chunk, String detail) {

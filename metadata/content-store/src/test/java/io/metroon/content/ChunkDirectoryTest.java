@@ -3,12 +3,15 @@ package io.metroon.content;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import com.sun.management.ThreadMXBean;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
@@ -67,6 +70,7 @@ class ChunkDirectoryTest {
         byte[] bytes = bytes(length);
 
         assertThat(directory.has(chunk)).isTrue();
+        assertThat(directory.isSound(chunk)).isTrue();
         assertThat(directory.readWhole(chunk)).isEqualTo(bytes);
         assertThat(Files.size(file(chunk))).isEqualTo(ChunkFormat.fileBytes(length));
         Random random = new Random(length);
@@ -91,6 +95,38 @@ class ChunkDirectoryTest {
         }
         directory.write(chunk, bytes(2 * BLOCK + 100));
         assertThat(directory.isSound(chunk)).isTrue();
+    }
+
+    @Test
+    void aFileWithRightChecksums_isDamagedByItsHeader_itsLength_orItsHash() throws IOException {
+        Chunk chunk = written(BLOCK + 5);
+        byte[] sound = Files.readAllBytes(file(chunk));
+        byte[] otherHeader = sound.clone();
+        otherHeader[ChunkFormat.HEADER_BYTES - 1]++;
+        byte[] otherBytes = ChunkFormat.encode(chunk, new byte[BLOCK + 5]);
+
+        for (byte[] wrong : List.of(otherHeader, otherBytes, Arrays.copyOf(sound, sound.length + 1), new byte[0])) {
+            Files.write(file(chunk), wrong);
+            assertThat(directory.isSound(chunk)).isFalse();
+            assertThat(directory.isKnownDamaged(chunk)).isTrue();
+            fails(Kind.DAMAGED, () -> directory.readWhole(chunk));
+
+            Files.write(file(chunk), sound);
+            assertThat(directory.isSound(chunk)).isTrue();
+            assertThat(directory.isKnownDamaged(chunk)).isFalse();
+        }
+    }
+
+    @Test
+    void theCheckOfAChunk_allocatesASmallPartOfItsSize() throws IOException {
+        Chunk chunk = written(Chunk.BYTES_MAX);
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        assertThat(directory.isSound(chunk)).isTrue();
+
+        long before = threads.getCurrentThreadAllocatedBytes();
+        assertThat(directory.isSound(chunk)).isTrue();
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(1L, Chunk.BYTES_MAX / 8L);
     }
 
     @Test
