@@ -316,8 +316,8 @@ final class ReplicaLoop<R> {
         reads.flush();
         step(new Input.Flush());
         view = core.view();
-        network.flush(); // first: the way to another node's disk is longer
-        log.flush(view.chosenUpTo());
+        log.flush(view.chosenUpTo()); // first: it only wakes a thread, while each send runs through the kernel's TCP
+        network.flush();
         Entry next = awaited;
         if (next != null) {
             awaited = null;

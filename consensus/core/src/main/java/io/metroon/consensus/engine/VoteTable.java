@@ -22,6 +22,9 @@ public final class VoteTable {
     private long floor;
     private long weight;
 
+    /** The vote in the highest slot. Most questions are about it or the slot after it, and the map has tens of thousands. */
+    private @Nullable Vote last;
+
     /** Starts with the votes on disk; slots up to {@code floor} are not in memory. */
     public VoteTable(List<Vote> recovered, List<SlotRange> faults, long floor) {
         this.faults = List.copyOf(faults);
@@ -31,12 +34,15 @@ public final class VoteTable {
 
     /** The vote at a slot, if it is in memory. */
     public @Nullable Vote get(long slot) {
-        return votes.get(slot);
+        if (last == null || slot > last.slot()) {
+            return null;
+        }
+        return slot == last.slot() ? last : votes.get(slot);
     }
 
     /** The value at a slot, if it is in memory and readable. */
     public @Nullable Entry entry(long slot) {
-        Vote vote = votes.get(slot);
+        Vote vote = get(slot);
         return vote == null ? null : vote.entry();
     }
 
@@ -44,6 +50,7 @@ public final class VoteTable {
     public void put(Vote vote) {
         Vote before = votes.put(vote.slot(), vote);
         weight += weightOf(vote) - weightOf(before);
+        last = last == null || vote.slot() >= last.slot() ? vote : last;
     }
 
     /** Whether the values in memory have more than this many bytes. */
@@ -58,7 +65,7 @@ public final class VoteTable {
 
     /** The highest slot with a vote, or {@code otherwise}. */
     public long lastSlot(long otherwise) {
-        return votes.isEmpty() ? otherwise : Math.max(otherwise, votes.lastKey());
+        return last == null ? otherwise : Math.max(otherwise, last.slot());
     }
 
     /** Votes above a slot, in slot order. */
@@ -96,7 +103,7 @@ public final class VoteTable {
     public void dropThrough(long slot) {
         floor = Math.max(floor, slot);
         while (!votes.isEmpty() && votes.firstKey() <= slot) {
-            weight -= weightOf(votes.pollFirstEntry().getValue());
+            dropFirst();
         }
     }
 
@@ -140,6 +147,12 @@ public final class VoteTable {
         while (!votes.isEmpty() && votes.lastKey() > slot) {
             weight -= weightOf(votes.pollLastEntry().getValue());
         }
+        last = votes.isEmpty() ? null : votes.lastEntry().getValue();
+    }
+
+    private void dropFirst() {
+        weight -= weightOf(votes.pollFirstEntry().getValue());
+        last = votes.isEmpty() ? null : last;
     }
 
     /** Removes votes above the end of an epoch, and all faults. */
@@ -152,7 +165,7 @@ public final class VoteTable {
     public void evict(long upTo, int bytesMax) {
         while (weight > bytesMax && !votes.isEmpty() && votes.firstKey() <= upTo) {
             floor = votes.firstKey();
-            weight -= weightOf(votes.pollFirstEntry().getValue());
+            dropFirst();
         }
     }
 
