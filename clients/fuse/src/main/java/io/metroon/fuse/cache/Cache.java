@@ -449,6 +449,11 @@ public final class Cache {
     }
 
     private Link place(Node directory, Octets name, Stat stat, Ticket ticket) {
+        return place(directory, name, stat, ticket, false);
+    }
+
+    /** With {@code onlyOwnChange} the reply brings the kernel up to date, so nothing needs to be dropped there. */
+    private Link place(Node directory, Octets name, Stat stat, Ticket ticket, boolean onlyOwnChange) {
         NodeRecords.Inherited before = table.records.inherited(Operations.ROOT + stat.inode());
         Node node = table.nodeOf(directory, name, stat);
         boolean current = isCurrent(node, ticket);
@@ -486,7 +491,11 @@ public final class Cache {
                 }
             }
         }
-        read(node, stat, ticket);
+        if (onlyOwnChange) {
+            learn(node, stat, ticket);
+        } else {
+            read(node, stat, ticket);
+        }
         if (table.bytes() > bytesMax) {
             outdated.crowded();
         }
@@ -614,7 +623,8 @@ public final class Cache {
     public synchronized Found created(Node directory, Octets name, Stat stat, Ticket ticket) {
         boolean unheardOf = !recent.hasChanged(stat.inode(), ticket.time());
         expect(true, stat.inode(), name, ticket);
-        Link link = place(directory, name, stat, ticket);
+        Node linked = table.live(stat.inode());
+        Link link = place(directory, name, stat, ticket, linked != null && Stats.hasOnlyGainedName(linked.stat, stat));
         touch(directory, stat.ctime(), stat.isDirectory() ? 1 : 0, ticket);
         link.node.complete = stat.isDirectory() && unheardOf && link.trusted && watchable.test(stat);
         link.node.listedVersion = stat.version();

@@ -77,6 +77,19 @@ public final class Stats {
                 && Objects.equals(one.xattrs().get(list), other.xattrs().get(list));
     }
 
+    /** Whether one more hard link explains all differences that the kernel can see. */
+    static boolean hasOnlyGainedName(Stat before, Stat after) {
+        return after.nlink() == before.nlink() + 1
+                && !after.isDirectory()
+                && after.contentVersion() == before.contentVersion()
+                && after.size() == before.size()
+                && after.mode() == before.mode()
+                && haveSameRights(before, after)
+                && after.atime().equals(before.atime())
+                && after.mtime().equals(before.mtime())
+                && after.xattrs().equals(before.xattrs());
+    }
+
     public static int typeBits(EntryType type) {
         return switch (type) {
             case FIFO -> 0010000;

@@ -22,6 +22,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers and events in the orders that a real mount meets only by chance. */
@@ -135,6 +136,36 @@ class CacheTest {
         assertThat(cache.find(directory, B)).isNotNull();
         assertThat(cache.path(directory)).hasToString("/m/b");
         assertThat(root.stat.nlink()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2,1,0755,", "3,1,0755,attributes 2", "2,1,04755,attributes 2", "2,2,0755,content 2"})
+    void anOwnHardLink_dropsOnlyWhatAnotherClientHasChanged(
+            int links, long contentVersion, int mode, @Nullable String expected) {
+        Stat old = cache.created(root, A, file(2, 1), cache.ticket()).stat();
+        Stat linked = new Stat(
+                old.path(),
+                2,
+                old.type(),
+                0,
+                mode,
+                old.owner(),
+                old.group(),
+                old.atime(),
+                old.mtime(),
+                Instant.ofEpochSecond(3),
+                3,
+                contentVersion,
+                links,
+                false,
+                null,
+                Map.of(),
+                null);
+
+        Found found = cache.created(root, B, linked, cache.ticket());
+
+        assertThat(found.stat().nlink()).isEqualTo(links);
+        assertThat(dropped).isEqualTo(expected == null ? List.of() : List.of(expected));
     }
 
     @Test
