@@ -199,7 +199,7 @@ final class NodeComponents {
                 content,
                 learnerLag,
                 this::alarms,
-                readers);
+                readers::executeOrRefuse);
         redundancy = new ContentRedundancy(view);
         surroundings = new ThreadedEnvironment(
                 config.node(), vertx, network.context(), (reason, cause) -> fail(onFailure, reason, cause));

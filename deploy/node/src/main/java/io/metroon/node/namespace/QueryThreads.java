@@ -1,7 +1,9 @@
 package io.metroon.node.namespace;
 
+import io.metroon.namespace.ServiceException;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -28,6 +30,17 @@ public final class QueryThreads implements Executor, AutoCloseable {
     @Override
     public void execute(Runnable task) {
         pool.execute(task);
+    }
+
+    /** As {@link #execute}, for a step of a request that has changed nothing. Its client is told to try again if the step is rejected. */
+    public void executeOrRefuse(Runnable step) {
+        try {
+            execute(step);
+        } catch (RejectedExecutionException rejected) {
+            throw pool.isShutdown()
+                    ? new ServiceException(ServiceException.Kind.UNAVAILABLE, "the node is closing")
+                    : new ServiceException(ServiceException.Kind.OVERLOADED, "too many reads wait on this node");
+        }
     }
 
     /** Queries that wait for a thread. */
