@@ -2,13 +2,14 @@
 
 Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate. SeaweedFS has one master, one filer and
 three volume servers with a copy each, and otherwise its defaults, which sync nothing. MooseFS has one master and three chunk servers with a
-copy each, and syncs its log and each close. bindfs passes calls to the local disk. The systems
+copy each. It syncs its log, and its chunks in the background. bindfs passes calls to the local disk. The systems
 take turns in each round, and ratios are taken within a round. A table shows their median and their range.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
 Two further clusters take part only if they are named: "secured" has TLS and a user who isn't root, and "raft" the other engine.
 
 The job "lone" times one create after the other beside the floor, and "new" the first 2,000 in a new cluster and mount, also of the baseline.
+The job "write" is also compared with three synced copies on the local disk.
 With --distant as the first option, it measures a large tree over a slow link instead. --creates is short for --systems metroon --jobs lone.
 """
 import argparse
@@ -45,6 +46,7 @@ MAKEFILE = "all: $(patsubst %.java,%.out,$(shell find . -name '*.java'))\n%.out:
 START_SECONDS = 120
 JOB_SECONDS = 300
 NEW_FILES = 2000
+LOCAL_COPIES = "three copies on the local disk"
 GIT = ["git", "-c", "user.name=benchmark", "-c", "user.email=benchmark@localhost", "-c", "safe.directory=*"]
 
 
@@ -407,8 +409,8 @@ def counts(port: int) -> tuple[int, int]:
     for node in range(port, port + 3):
         with lone.DIRECT.open(f"http://{HOST}:{node}/metrics") as answer:
             requests += sum(int(float(line.split()[-1])) for line in answer if line.startswith(b"metroon_http_requests_seconds_count"))
-        with lone.DIRECT.open(f"http://{HOST}:{node}/v1/fs/") as answer:
-            entries = int(answer.headers["Metroon-Revision"])
+            # Not from a read: a follower that has served one applies each entry at once for a while, which would slow the job down.
+            entries = max(entries, int(answer.headers["Metroon-Revision"]))
     return entries, requests
 
 
@@ -559,7 +561,19 @@ def new_clusters(work: Path, chosen: argparse.Namespace) -> lone.Rounds:
     return rounds
 
 
-def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> Times:
+def local_copies(inputs: Inputs) -> float:
+    """The seconds that the disk needs for the large file of three nodes. The copies stay, as those of the systems do."""
+    directories = [Path(tempfile.mkdtemp(dir=inputs.archive.parent)) for _ in range(3)]
+    run("sync", "-f", inputs.archive)
+    began = time.perf_counter()
+    with ThreadPoolExecutor(len(directories)) as threads:
+        list(threads.map(functools.partial(write, inputs=inputs), directories))
+    return time.perf_counter() - began
+
+
+def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> tuple[Times, list[float]]:
+    """Also returns the seconds of the local copies in each round."""
+    copies = []
     times: Times = {job: {system: [] for system in points} for job in jobs}
     systems = list(points)
     for number in range(1, rounds + 1):
@@ -573,8 +587,10 @@ def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], in
                 after = counts(port) if port else (0, 0)
                 cost = f", {after[0] - before[0]} log entries, {after[1] - before[1]} requests" if port else ""
                 print(f"round {number}, {job}, {system}: {times[job][system][-1]:.2f} s{cost}", file=sys.stderr, flush=True)
+            if job == "write":
+                copies.append(local_copies(inputs))
         systems = systems[1:] + systems[:1]
-    return times
+    return times, copies
 
 
 def table(times: Times, inputs: Inputs) -> str:
@@ -663,9 +679,13 @@ def main() -> None:
             small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
             for name, point in points.items():
                 warm_up(name, functools.partial(all_jobs, point, jobs, small), chosen.warm_up if SYSTEMS[name].program == "java" else 0)
-            times = measure(machine.ports, points, jobs, inputs, chosen.rounds)
+            times, copies = measure(machine.ports, points, jobs, inputs, chosen.rounds)
             print(table(times, inputs), flush=True)
             results |= times
+            if copies:
+                seconds = {LOCAL_COPIES: copies} | {SYSTEMS[name].title: own for name, own in times["write"].items()}
+                writes = {title: [1000 * one for one in own] for title, own in seconds.items()}
+                print("\n" + lone.table("The write, then `fsync`", writes, LOCAL_COPIES, "the disk"), flush=True)
         if chosen.json:
             chosen.json.write_text(json.dumps(results))
 
