@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A mount with its default memory, a tree of real size, and hundreds of threads. */
+/** A mount with its default memory and compilers, a tree of real size, and hundreds of threads. */
 @Tag("full")
 @Tag("mount-costs")
 class LargeMountTest {
@@ -16,7 +16,7 @@ class LargeMountTest {
         Program.requireMounts();
         Program.require("python3", "git", "ss");
         try (TestCluster cluster = TestCluster.start(1);
-                Mounts mounts = new Mounts(cluster)) {
+                Mounts mounts = new Mounts(cluster, "")) {
             MountCosts costs = new MountCosts(cluster, mounts);
             mounts.sh("""
         mkdir -p local/tree local/large local/medium; cd local

@@ -19,8 +19,15 @@ final class Mounts implements AutoCloseable {
 
     final Program user = new Program("fuse");
     private final TestCluster cluster;
+    private final String javaOptions;
 
     Mounts(TestCluster cluster) throws IOException {
+        // The second compiler costs more than it saves in a test.
+        this(cluster, "-XX:TieredStopAtLevel=1");
+    }
+
+    Mounts(TestCluster cluster, String javaOptions) throws IOException {
+        this.javaOptions = javaOptions;
         this.cluster = cluster;
         Files.setPosixFilePermissions(user.work(), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
@@ -83,8 +90,7 @@ final class Mounts implements AutoCloseable {
     }
 
     private Map<String, String> environment() {
-        // The second compiler costs more than it saves in a test.
-        return Map.of("HOME", user.work().toString(), "METROON_CLI_JAVA_OPTS", "-XX:TieredStopAtLevel=1");
+        return Map.of("HOME", user.work().toString(), "METROON_CLI_JAVA_OPTS", javaOptions);
     }
 
     /** Runs a script in the directory that has the mounts. It must succeed. */
