@@ -35,6 +35,7 @@ import org.slf4j.LoggerFactory;
  *   <li>While the disk is nearly full, nothing is written, so no merge or snapshot would ever be due. It then frees the space of
  *       removed rows and of the log.
  *   <li>It deletes files that were set aside, once the node is known to have everything without them.
+ *   <li>It has the garbage collector end the mappings of deleted runs, when these take much space.
  *   <li>It scrubs: compares all files with their checksums, and the digest that replicas compare with one computed from the rows.
  * </ul>
  */
@@ -56,6 +57,9 @@ public final class StoreMaintenance implements AutoCloseable {
 
     /** What a merge may take also on a full disk. */
     private static final long ROOM_BYTES_MIN = 2 << 20;
+
+    /** Of deleted runs that are still mapped. */
+    private static final long DELETED_BYTES_MAX = 384 << 20;
 
     private final Path directory;
     private final Path record;
@@ -102,6 +106,7 @@ public final class StoreMaintenance implements AutoCloseable {
                     continue;
                 }
                 deleteLeftovers();
+                freeDeletedRuns();
                 if (isShortOfSpace()) {
                     reclaim();
                     pause = Math.max(pause, System.nanoTime() - began);
@@ -138,6 +143,12 @@ public final class StoreMaintenance implements AutoCloseable {
     private void deleteLeftovers() throws IOException {
         if (files.hasLeftovers() && hasEverything()) {
             files.deleteLeftovers();
+        }
+    }
+
+    private void freeDeletedRuns() {
+        if (files.deletedMappings().takeIfOver(DELETED_BYTES_MAX)) {
+            System.gc();
         }
     }
 
@@ -252,6 +263,7 @@ public final class StoreMaintenance implements AutoCloseable {
     /** A scrub holds files that were merged since, so it gives way when their space is needed. */
     private void pace(long bytes) {
         requireOpen(TimeUnit.SECONDS.toNanos(bytes) / SCRUB_BYTES_PER_SECOND);
+        freeDeletedRuns();
         if (isShortOfSpace() || replica.isDamaged()) {
             throw new CancellationException("the scrub gives way");
         }

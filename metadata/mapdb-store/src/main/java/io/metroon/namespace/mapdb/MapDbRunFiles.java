@@ -59,6 +59,7 @@ public final class MapDbRunFiles implements RunFiles {
     private final Predicate<IOException> isFull;
     private final Consumer<String> onDamage;
     private final ReadCache cache = new ReadCache();
+    private final DeletedMappings deletedMappings = new DeletedMappings();
     private final AtomicLong names = new AtomicLong();
     private Saved saved = Saved.NOTHING;
     /** The runs of {@link #saved} and of the manifest on the disk, which differ only during a {@link #hold}. */
@@ -350,6 +351,7 @@ public final class MapDbRunFiles implements RunFiles {
         for (RunFile run : unused) {
             run.delete();
             deleted++;
+            deletedMappings.add(run, run.bytes());
             if (Files.exists(run.aside())) {
                 leftovers.add(run.aside());
             }
@@ -359,6 +361,10 @@ public final class MapDbRunFiles implements RunFiles {
     /** How many runs were deleted since the directory was opened. */
     public synchronized long deleted() {
         return deleted;
+    }
+
+    public DeletedMappings deletedMappings() {
+        return deletedMappings;
     }
 
     /** Whether there are files of no whole state: damaged ones, the others of their states, or what a crash left. */
