@@ -85,6 +85,7 @@ final class FileReader {
                 } else {
                     file.cache.read(block, Math.min(end, block.end()) - at);
                 }
+                block.retain();
                 blocks.add(block);
             }
             missing.forEach(block -> fetch(path, block));
@@ -165,7 +166,17 @@ final class FileReader {
         return client.execute(new Operation.Read(path, offset, length)).thenApply(Outcome.Done::bytes);
     }
 
-    private static int assemble(Plan plan, ByteBuffer into) {
+    private int assemble(Plan plan, ByteBuffer into) {
+        try {
+            return copy(plan, into);
+        } finally {
+            synchronized (calls.monitor) {
+                plan.blocks().forEach(Block::release);
+            }
+        }
+    }
+
+    private static int copy(Plan plan, ByteBuffer into) {
         int base = into.position();
         long end = plan.end();
         long filled = plan.offset();

@@ -1,6 +1,7 @@
 package io.metroon.files;
 
 import io.metroon.client.Bytes;
+import io.metroon.client.ReplyArrays;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -71,6 +72,9 @@ final class ReadCache {
         private @Nullable OfFile file;
         private long read;
 
+        /** The reads that have chosen it, and not yet copied from it. */
+        private int readers;
+
         Block(long start, int length) {
             this.start = start;
             this.length = length;
@@ -78,6 +82,17 @@ final class ReadCache {
 
         long end() {
             return start + length;
+        }
+
+        void retain() {
+            readers++;
+        }
+
+        /** No further read can find a block that is not in the cache, so the last one gives its array up. */
+        void release() {
+            if (--readers == 0 && file == null && fetched.isDone() && !fetched.isCompletedExceptionally()) {
+                ReplyArrays.recycle(fetched.join().buffer());
+            }
         }
     }
 

@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Bytes;
 import io.metroon.client.HeldLock;
 import io.metroon.client.Lease;
 import io.metroon.client.MetroonClient;
@@ -32,6 +33,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -127,6 +129,31 @@ class OpenFilesTest {
             }
         }
         assertThat(relay.replyBytes.get()).isLessThan(11L * readers * size / 10);
+    }
+
+    @Test
+    void theArrayOfABlock_servesAnotherReply_onlyWhenNeitherCacheNorReaderHasIt() {
+        int length = 70_000;
+        direct.putContent(A, new byte[length]);
+        Supplier<Bytes> fetch = () -> FileReader.fetch(client, A, 0, length).join();
+        ReadCache.OfFile cached = new ReadCache(MIB, new Object()).new OfFile();
+        ReadCache.Block block = new ReadCache.Block(0, length);
+        block.fetched.complete(fetch.get());
+        byte[] array = block.fetched.join().buffer().array();
+        cached.add(block);
+
+        block.retain();
+        block.release();
+        assertThat(fetch.get().buffer().array()).isNotSameAs(array);
+
+        block.retain();
+        block.retain();
+        cached.clear();
+        block.release();
+        assertThat(fetch.get().buffer().array()).isNotSameAs(array);
+
+        block.release();
+        assertThat(fetch.get().buffer().array()).isSameAs(array);
     }
 
     @Test

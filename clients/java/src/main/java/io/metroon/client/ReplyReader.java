@@ -125,7 +125,9 @@ final class ReplyReader {
         }
         boolean known = !chunked && bytesLeft > 0 && bytesLeft <= ONE_ARRAY_BYTES_MAX;
         long length = known ? bodyBytes + bytesLeft : Math.max(needed, 2L * body.length);
-        body = Arrays.copyOf(body, (int) Math.min(HttpReply.BODY_BYTES_MAX, length));
+        body = known && bodyBytes == 0
+                ? ReplyArrays.take((int) length)
+                : Arrays.copyOf(body, (int) Math.min(HttpReply.BODY_BYTES_MAX, length));
     }
 
     private void readLine(ByteBuffer bytes) throws IOException {
