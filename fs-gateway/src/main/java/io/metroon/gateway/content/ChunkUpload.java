@@ -413,7 +413,7 @@ final class ChunkUpload {
         phase = Phase.DONE;
         ContentWrite.Keyed key = write.key();
         try {
-            new SizeWait(service, write, space::followsAnother, context)
+            new SizeWait(service, write, space, context)
                     .reached()
                     .compose(reached -> space.name(
                             chunks,

@@ -11,10 +11,10 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.List;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.TimeUnit;
 
 /** Holds a stored part back until the parts before it are in the file. So a client can upload several at once, and readers see no gap. */
-record SizeWait(NamespaceService service, ContentWrite write, BooleanSupplier earlierPartRuns, Context context) {
+record SizeWait(NamespaceService service, ContentWrite write, Uploads.Upload upload, Context context) {
     private static final long PAUSE_MILLIS_MAX = 10;
 
     /** Fails with ECONDITION if the file is still too short after half of the write's time, unless this node is storing an earlier part. Other refusals are left to the write. */
@@ -35,7 +35,8 @@ record SizeWait(NamespaceService service, ContentWrite write, BooleanSupplier ea
     /** The first look is linearizable: a node that lags may not know the handle, or show the size from before a truncation. */
     private void look(long size, long deadlineNanos, int round, Promise<Void> reached) {
         ReadMode mode = round == 1 ? new ReadMode.Linearizable() : new ReadMode.Stale();
-        boolean runs = earlierPartRuns.getAsBoolean();
+        Future<Void> earlierEnds = upload.nextEarlierEnd();
+        boolean runs = upload.followsAnother();
         Query stat = new Query.GetStat(write.path(), true, false);
         Future.succeededFuture()
                 .compose(begun -> Future.fromCompletionStage(service.query(stat, mode, write.timeout()), context))
@@ -51,10 +52,10 @@ record SizeWait(NamespaceService service, ContentWrite write, BooleanSupplier ea
                                 write.path());
                         reached.fail(HttpErrors.refused(tooShort, answer.revision(), List.of()));
                     } else {
-                        context.owner()
-                                .setTimer(
-                                        Math.min(round, PAUSE_MILLIS_MAX),
-                                        timer -> look(size, runs ? deadline() : deadlineNanos, round + 1, reached));
+                        // The timer is for parts that go through other nodes.
+                        earlierEnds
+                                .timeout(Math.min(round, PAUSE_MILLIS_MAX), TimeUnit.MILLISECONDS)
+                                .onComplete(woken -> look(size, runs ? deadline() : deadlineNanos, round + 1, reached));
                     }
                 });
     }

@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The space that the running uploads of this node take in the store. Each asks the namespace before it stores a chunk, so that a write
@@ -61,7 +63,7 @@ final class Uploads {
         }
     }
 
-    /** Confined to one event loop; other uploads read only its user, its write and its bytes. */
+    /** Confined to one event loop; other uploads only read its user, its write and its bytes, and tell it of their end. */
     final class Upload {
         private final NamespaceService service;
         private final ContentWrite write;
@@ -71,6 +73,7 @@ final class Uploads {
         /** The puts of chunks that no command has named yet. They must not refer to their bytes. */
         private final Map<Chunk, Put> unstaged = new HashMap<>();
 
+        private volatile CompletableFuture<@Nullable Void> earlierEnd = new CompletableFuture<>();
         private boolean ended;
 
         private record Named(Chunk chunk, long bytesFree, long generation) {}
@@ -174,13 +177,22 @@ final class Uploads {
 
         /** Whether this node is still storing an earlier part of the same file. */
         boolean followsAnother() {
+            return running.stream().anyMatch(this::follows);
+        }
+
+        private boolean follows(Upload other) {
             ContentWrite.Place own = write.place();
+            ContentWrite.Place theirs = other.write.place();
             return own != null
-                    && running.stream()
-                            .map(other -> other.write)
-                            .anyMatch(other -> other.place() != null
-                                    && other.place().offset() < own.offset()
-                                    && other.path().equals(write.path()));
+                    && theirs != null
+                    && theirs.offset() < own.offset()
+                    && other.write.path().equals(write.path());
+        }
+
+        /** Completes when the next of these parts ends, unless this method is called again before. */
+        Future<Void> nextEarlierEnd() {
+            earlierEnd = new CompletableFuture<>();
+            return Future.fromCompletionStage(earlierEnd, context);
         }
 
         void staged(List<Chunk> chunks) {
@@ -190,7 +202,9 @@ final class Uploads {
         /** The chunks are in a file. */
         void end() {
             ended = true;
-            running.remove(this);
+            if (running.remove(this) && write.place() != null) {
+                running.stream().filter(other -> other.follows(this)).forEach(later -> later.earlierEnd.complete(null));
+            }
         }
 
         /**

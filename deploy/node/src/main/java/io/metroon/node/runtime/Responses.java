@@ -29,9 +29,10 @@ public final class Responses {
     }
 
     private static int announced(HttpClientResponse response) {
+        String length = response.getHeader("Content-Length");
         try {
-            return Math.max(0, Integer.parseInt(response.getHeader("Content-Length")));
-        } catch (NumberFormatException none) {
+            return length == null ? 0 : Math.max(0, Integer.parseInt(length));
+        } catch (NumberFormatException tooLong) {
             return 0;
         }
     }
