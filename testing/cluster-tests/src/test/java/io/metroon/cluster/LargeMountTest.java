@@ -29,9 +29,7 @@ class LargeMountTest {
             mounts.mount("/data", "m");
 
             String git = "git --git-dir git --work-tree m/tree -c core.checkStat=minimal -c core.trustCtime=false ";
-            // One thread: where git's twenty overlap, they get short pages, so their count depends on the load.
-            assertThat(costs.of("m", git + "-c core.preloadIndex=false status -suno >/dev/null")
-                            .roundTrips())
+            assertThat(costs.of("m", git + "status -suno >/dev/null").roundTrips())
                     .isLessThanOrEqualTo(2 * 351);
             mounts.sh(git + "status -s >/dev/null");
             assertThat(costs.of("m", git + "status -s >/dev/null").roundTrips()).isLessThanOrEqualTo(2 * 351);
