@@ -17,6 +17,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.snapshot.SnapshotCost;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Checks;
@@ -193,9 +194,7 @@ public record Barrier(
                 check(now.query(), tree);
             }
         } else if (query instanceof Query.GetSnapshotCost cost) {
-            // The snapshot's entries may have moved anywhere, and copies anywhere may share their bytes.
-            requireNoneAnywhere(tree, openTo(tree));
-            walk(tree, cost.path(), true, Reach.NONE);
+            checkCost(cost, tree);
         } else if (query instanceof Operation.OnPath one) {
             boolean sums = query instanceof Query.GetDirectoryUsage || query instanceof Query.GetSubdirectoryUsage;
             if (!sums) {
@@ -243,6 +242,17 @@ public record Barrier(
                 || (query instanceof ObjectQuery.Bucket bucket && bucket.use() == ObjectQuery.Bucket.Use.PEEK))) {
             walk(tree, query.path(), false, Reach.NONE);
         }
+    }
+
+    private static void checkCost(Query.GetSnapshotCost query, VisibleTree tree) {
+        walk(tree, query.path(), true, Reach.NONE);
+        try {
+            SnapshotCost unused = SnapshotCost.of(tree, query);
+        } catch (RefusedException leftToTheQuery) {
+            return;
+        }
+        // The snapshot's entries may have moved anywhere, and copies anywhere may share their bytes.
+        requireNoneAnywhere(tree, openTo(tree));
     }
 
     private static void requireNoneAnywhere(VisibleTree tree, Predicate<DelegationRow> concerned) {

@@ -95,7 +95,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
         } else if (query instanceof Query.GetSnapshots snapshots) {
             return handle(snapshots);
         } else if (query instanceof Query.GetSnapshotCost cost) {
-            return handle(cost);
+            return SnapshotCost.of(tree, cost).count();
         } else if (query instanceof Query.GetTrash trash) {
             return new TrashView(tree.view()).page(tree.permissions(), trash.after());
         }
@@ -223,14 +223,5 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
                 ? new Reply.Snapshots.LockClock(clockMillis, RetentionLocks.boundMillis(tree.view()))
                 : null;
         return new Reply.Snapshots(snapshots, new Schedules(tree.view()).of(directory), restoring, clock);
-    }
-
-    private Reply handle(Query.GetSnapshotCost cost) {
-        PathWalk.Found found = tree.findListable(cost.path());
-        // The sum tells about entries that others may not see.
-        found.tree().permissions().requireOwner(cost.path(), found.inode());
-        return new SnapshotCost(
-                        tree.view(), Snapshots.require(found, cost.name()).revision())
-                .count();
     }
 }

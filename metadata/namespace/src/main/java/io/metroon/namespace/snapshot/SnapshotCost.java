@@ -1,5 +1,6 @@
 package io.metroon.namespace.snapshot;
 
+import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.extent.ExtentKey;
 import io.metroon.namespace.model.DirectorySnapshot;
@@ -7,6 +8,7 @@ import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Holders;
 import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.TreeKey;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -35,6 +37,14 @@ public final class SnapshotCost {
     public SnapshotCost(View view, long snapshot) {
         this.view = view;
         this.snapshot = snapshot;
+    }
+
+    /** Refuses a caller who doesn't own the directory, since the sum tells about entries that others may not see. */
+    public static SnapshotCost of(VisibleTree tree, Query.GetSnapshotCost query) {
+        PathWalk.Found found = tree.findListable(query.path());
+        found.tree().permissions().requireOwner(query.path(), found.inode());
+        return new SnapshotCost(
+                tree.view(), Snapshots.require(found, query.name()).revision());
     }
 
     public Reply.SnapshotCost count() {

@@ -109,6 +109,14 @@ class DelegationTest {
     }
 
     @Test
+    void aQuestionForACostThatIsRefused_recallsNothing() {
+        for (String directory : List.of("/missing", "/other")) {
+            assertThat(tester.askFresh(new Query.GetSnapshotCost(path(directory), Name.of("none"))))
+                    .isInstanceOf(Refusal.class);
+        }
+    }
+
+    @Test
     void theCostOfASnapshot_waitsForTheHolderOfADirectoryThatHasMovedOut() {
         end();
         tester.must(content("/a/b/f", "text"), take("/a", "t"), rename("/a/b", "/other/b", Command.RenameMode.REPLACE));
