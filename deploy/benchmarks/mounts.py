@@ -253,13 +253,14 @@ class Job:
     work: Callable[[Path, Inputs], None]
     needs: str = ""
     program: str = "git"
+    only_reads: bool = False
 
 
 JOBS = {
     "empty": Job("{files:,} empty files", empty_files),
     "untar": Job("untar of {files:,} source files", untar),
-    "stat": Job("{stats:,} cached stats", stats, "untar"),
-    "read-tree": Job("read of these files", read_tree, "untar"),
+    "stat": Job("{stats:,} cached stats", stats, "untar", only_reads=True),
+    "read-tree": Job("read of these files", read_tree, "untar", only_reads=True),
     "rm": Job("`rm -r` of these files", remove, "untar"),
     "clone": Job("`git clone` of these files", clone),
     "writers": Job("{files:,} files of a page, by eight writers", writers),
@@ -272,8 +273,8 @@ JOBS = {
     "install": Job("rested: `npm install` of {files:,} files", install, "project", "npm"),
     "append": Job("{files:,} appends of a line, each with `fsync`", appends),
     "write": Job("write of {mebibytes} MiB, then `fsync`", write),
-    "read": Job("read of {mebibytes} MiB", read, "write"),
-    "random-read": Job("{files:,} random reads of a page", random_reads, "write"),
+    "read": Job("read of {mebibytes} MiB", read, "write", only_reads=True),
+    "random-read": Job("{files:,} random reads of a page", random_reads, "write", only_reads=True),
     "random-write": Job("{files:,} random writes of a page, then `fsync`", random_writes, "write"),
 }
 
@@ -525,6 +526,24 @@ def all_jobs(point: Path, jobs: list[str], inputs: Inputs) -> float:
     return sum(timed(job, directory, inputs) for job in jobs)
 
 
+def repeated(job: str, directory: Path, inputs: Inputs) -> float:
+    """The mean time of a job over two seconds."""
+    end = time.monotonic() + 2
+    times = []
+    while time.monotonic() < end:
+        times.append(timed(job, directory, inputs))
+    return statistics.mean(times)
+
+
+def warm_up_jobs(name: str, point: Path, jobs: list[str], inputs: Inputs, seconds: int) -> None:
+    """Jobs that only read also get a warm-up each. They are so short that the sum of all jobs levels off before their code is compiled."""
+    for job in (job for job in jobs if seconds and JOBS[job].only_reads):
+        directory = Path(tempfile.mkdtemp(dir=point))
+        timed(JOBS[job].needs, directory, inputs)
+        warm_up(f"{name}, {job}", functools.partial(repeated, job, directory, inputs), seconds)
+    warm_up(name, functools.partial(all_jobs, point, jobs, inputs), seconds)
+
+
 def guarded(call: Callable[[], float]) -> float:
     signal.alarm(JOB_SECONDS)
     took = call()
@@ -678,7 +697,7 @@ def main() -> None:
             inputs = prepare(machine.work, chosen.files, chosen.mebibytes)
             small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
             for name, point in points.items():
-                warm_up(name, functools.partial(all_jobs, point, jobs, small), chosen.warm_up if SYSTEMS[name].program == "java" else 0)
+                warm_up_jobs(name, point, jobs, small, chosen.warm_up if SYSTEMS[name].program == "java" else 0)
             times, copies = measure(machine.ports, points, jobs, inputs, chosen.rounds)
             print(table(times, inputs), flush=True)
             results |= times
