@@ -125,6 +125,7 @@ final class FileReader {
 
     private void fetch(MetroonPath path, Block block) {
         long invalidations = file.invalidations();
+        block.ownsBytes = true;
 
         calls.start(() -> request(path, block).thenApply(this::ofThisFile), (fetched, failure) -> {
             if (fetched == null) {

@@ -69,6 +69,9 @@ final class ReadCache {
         /** For which it was read ahead. */
         @Nullable Sequence sequence;
 
+        /** Whether its bytes were fetched for it alone. Those that came with an open are also kept elsewhere. */
+        boolean ownsBytes;
+
         private @Nullable OfFile file;
         private long read;
 
@@ -90,7 +93,11 @@ final class ReadCache {
 
         /** No further read can find a block that is not in the cache, so the last one gives its array up. */
         void release() {
-            if (--readers == 0 && file == null && fetched.isDone() && !fetched.isCompletedExceptionally()) {
+            if (--readers == 0
+                    && ownsBytes
+                    && file == null
+                    && fetched.isDone()
+                    && !fetched.isCompletedExceptionally()) {
                 ReplyArrays.recycle(fetched.join().buffer());
             }
         }

@@ -138,6 +138,7 @@ class OpenFilesTest {
         Supplier<Bytes> fetch = () -> FileReader.fetch(client, A, 0, length).join();
         ReadCache.OfFile cached = new ReadCache(MIB, new Object()).new OfFile();
         ReadCache.Block block = new ReadCache.Block(0, length);
+        block.ownsBytes = true;
         block.fetched.complete(fetch.get());
         byte[] array = block.fetched.join().buffer().array();
         cached.add(block);
@@ -513,6 +514,20 @@ class OpenFilesTest {
                 files.invalidateAll();
                 assertThat(file.read(0, ByteBuffer.allocate(size))).isEqualTo(size);
             }
+        }
+    }
+
+    @Test
+    void lastingOpen_keepsItsBytes_whenAFileOfTheSameSizeIsRead() {
+        int size = 200_000;
+        direct.putContent(A, "a".repeat(size));
+        direct.putContent(B, "b".repeat(size));
+        try (OpenFile file = files.openLasting(A, size)) {
+            file.read(0, ByteBuffer.allocate(size));
+            files.openLasting(B, size).close();
+            direct.delete(A);
+
+            assertThat(read(file)).isEqualTo("a".repeat(100));
         }
     }
 

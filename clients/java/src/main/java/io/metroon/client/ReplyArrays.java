@@ -14,12 +14,15 @@ import java.util.Iterator;
  * reachable, so they take no memory that anything else needs. Thread-safe.
  */
 public final class ReplyArrays {
-    private static final int SPARE_MAX = 8;
+    private static final int SPARE_MAX = 64;
     private static final Deque<WeakReference<byte[]>> SPARE = new ArrayDeque<>();
 
     private ReplyArrays() {}
 
-    /** Gives up the {@linkplain Bytes#buffer buffer} of a read. Call it at most once, and only when no thread will use the buffer again. */
+    /**
+     * Gives up the {@linkplain Bytes#buffer buffer} of a read. Call it at most once, and only when no thread will use the buffer again: any
+     * client of this process may fill it next.
+     */
     @SuppressWarnings("ByteBufferBackingArray") // the whole array is meant
     public static void recycle(ByteBuffer read) {
         // A shorter read may share its array with the others of a batch.
