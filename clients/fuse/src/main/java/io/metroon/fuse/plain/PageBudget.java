@@ -9,10 +9,10 @@ import java.util.function.IntFunction;
  * waits for another, which may be waiting for a recall. Thread-safe.
  */
 public final class PageBudget {
-    private static final int FULL_PAGES_MAX = 4;
+    private static final int FULL_PAGES_MAX = 8;
 
-    /** With these, each of the 20 threads of git gets a usual directory in one page. */
-    private static final int MEDIUM_PAGES_MAX = 16;
+    /** With these, none of the 20 threads of git gets a short page. */
+    private static final int MEDIUM_PAGES_MAX = 12;
 
     private static final int MEDIUM_PAGE_ENTRIES = 250;
     private static final int SHORT_PAGE_ENTRIES = 32;
