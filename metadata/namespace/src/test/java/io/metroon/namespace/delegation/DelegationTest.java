@@ -109,7 +109,10 @@ class DelegationTest {
     }
 
     @Test
-    void aQuestionForACostThatIsRefused_recallsNothing() {
+    void aRefusedQueryForACost_recallsNothing() {
+        Query cost = new Query.GetSnapshotCost(path("/a"), Name.of("s"));
+        assertThat(tester.askFresh(new Query.As(new Caller("bob", List.of()), cost)))
+                .isInstanceOf(Refusal.class);
         for (String directory : List.of("/missing", "/other")) {
             assertThat(tester.askFresh(new Query.GetSnapshotCost(path(directory), Name.of("none"))))
                     .isInstanceOf(Refusal.class);
