@@ -537,11 +537,11 @@ def repeated(job: str, directory: Path, inputs: Inputs) -> float:
 
 def warm_up_jobs(name: str, point: Path, jobs: list[str], inputs: Inputs, seconds: int) -> None:
     """Jobs that only read also get a warm-up each. They are so short that the sum of all jobs levels off before their code is compiled."""
+    warm_up(name, functools.partial(all_jobs, point, jobs, inputs), seconds)
     for job in (job for job in jobs if seconds and JOBS[job].only_reads):
         directory = Path(tempfile.mkdtemp(dir=point))
         timed(JOBS[job].needs, directory, inputs)
         warm_up(f"{name}, {job}", functools.partial(repeated, job, directory, inputs), seconds)
-    warm_up(name, functools.partial(all_jobs, point, jobs, inputs), seconds)
 
 
 def guarded(call: Callable[[], float]) -> float:
@@ -640,7 +640,8 @@ def options() -> argparse.Namespace:
     parser.add_argument("--quick", action="store_true", help="other defaults: one round, 100 files, 16 MiB, the shortest warm-up")
     parser.add_argument("--rounds", type=int, default=3, help="measured rounds (default: 3)")
     parser.add_argument("--warm-up", type=int, default=120, metavar="SECONDS",
-                        help="each system runs small jobs once; Metroon repeats them until its rate levels off, at most for so long (default: 120)")
+                        help="each system runs small jobs once. Metroon repeats them, and then each one that only reads, until the rate levels off: "
+                             "each time for at most so long (default: 120)")
     parser.add_argument("--files", type=int, default=1000, help="files, appends and random accesses of a job (default: 1000)")
     parser.add_argument("--mebibytes", type=int, default=256, help="size of the large file (default: 256)")
     parser.add_argument("--jobs", type=some_of([*JOBS, *LONE_JOBS]), default=[*JOBS, "lone"], help=",".join([*JOBS, *LONE_JOBS]))
