@@ -1,6 +1,8 @@
 package io.metroon.replica.transport;
 
+import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.buffer.BufferInternal;
 import java.util.function.Consumer;
 
 /** Splits a stream of bytes into frames, each preceded by its length in four bytes, big-endian. On one event loop. */
@@ -35,19 +37,23 @@ final class FrameAssembler {
      *
      * @return false if the length of a frame is out of bounds; the connection must then be closed
      */
-    boolean take(Buffer arrived) {
-        int at = 0;
-        while (at < arrived.length()) {
+    boolean take(ByteBuf arrived) {
+        while (arrived.isReadable()) {
             if (length < 0) {
-                at = takeLength(arrived, at);
+                takeLength(arrived);
                 if (length > bytesMax || (length >= 0 && length < PeerCodec.HEADER_BYTES)) {
                     return false;
                 }
             } else {
-                at = takeBody(arrived, at);
+                takeBody(arrived);
             }
         }
         return true;
+    }
+
+    /** The same for a buffer of Vert.x. */
+    boolean take(Buffer arrived) {
+        return take(((BufferInternal) arrived).getByteBuf());
     }
 
     /** Whether a part of a frame has arrived. */
@@ -55,10 +61,9 @@ final class FrameAssembler {
         return length >= 0;
     }
 
-    private int takeLength(Buffer arrived, int from) {
-        int at = from;
-        while (filled < LENGTH_BYTES && at < arrived.length()) {
-            lengthSoFar = lengthSoFar << 8 | arrived.getUnsignedByte(at++);
+    private void takeLength(ByteBuf arrived) {
+        while (filled < LENGTH_BYTES && arrived.isReadable()) {
+            lengthSoFar = lengthSoFar << 8 | arrived.readUnsignedByte();
             filled++;
         }
         if (filled == LENGTH_BYTES) {
@@ -66,12 +71,11 @@ final class FrameAssembler {
             frame = length <= bytesMax ? new byte[length] : frame;
             filled = 0;
         }
-        return at;
     }
 
-    private int takeBody(Buffer arrived, int from) {
-        int count = Math.min(length - filled, arrived.length() - from);
-        arrived.getBytes(from, from + count, frame, filled);
+    private void takeBody(ByteBuf arrived) {
+        int count = Math.min(length - filled, arrived.readableBytes());
+        arrived.readBytes(frame, filled, count);
         filled += count;
         if (filled == length) {
             byte[] whole = frame;
@@ -80,6 +84,5 @@ final class FrameAssembler {
             lengthSoFar = 0;
             onFrame.accept(whole);
         }
-        return from + count;
     }
 }

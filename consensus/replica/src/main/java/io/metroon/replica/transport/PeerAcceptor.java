@@ -56,14 +56,7 @@ final class PeerAcceptor {
         }
         Incoming incoming = new Incoming(socket);
         unidentified.add(incoming);
-        socket.handler(arrived -> {
-            if (!incoming.frames.take(arrived)) {
-                complain("a connection from " + socket.remoteAddress() + " does not speak this protocol: closed");
-                socket.close();
-            } else {
-                incoming.reportSlowFrame();
-            }
-        });
+        socket.handler(arrived -> incoming.afterRead(incoming.frames.take(arrived)));
         socket.exceptionHandler(failure -> LOG.debug("connection from a peer: {}", failure.getMessage()));
         socket.closeHandler(ignored -> incoming.closed());
     }
@@ -111,7 +104,16 @@ final class PeerAcceptor {
             deadline = vertx.setTimer(HELLO_MILLIS_MAX, ignored -> socket.close());
         }
 
-        void reportSlowFrame() {
+        void afterRead(boolean wellFormed) {
+            if (wellFormed) {
+                reportSlowFrame();
+            } else {
+                complain("a connection from " + socket.remoteAddress() + " does not speak this protocol: closed");
+                socket.close();
+            }
+        }
+
+        private void reportSlowFrame() {
             if (peer == null || refused || !frames.isWithinFrame()) {
                 return;
             }
@@ -183,6 +185,7 @@ final class PeerAcceptor {
                 peer = hello;
                 endIdentification();
                 frames.trust();
+                LinkReader.takeOver(socket, arrived -> afterRead(frames.take(arrived)));
                 PeerLink.write(socket, PeerCodec.encodeHello(greeting.welcome(caller)));
                 onCall.accept(caller);
             }
