@@ -4,6 +4,7 @@ import io.metroon.replica.disk.SerialExecutor;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Tasks that wait for the loop, in order. The loop runs those that have gathered in one turn. Thread-safe, but for
@@ -50,7 +51,24 @@ final class Mailbox {
         }
     }
 
-    private void schedule() {
+    /**
+     * As {@link #post}, but the caller may run the turn if the task stays the only one: see {@link SerialExecutor#executeAfterCaller}. That turn
+     * doesn't count as scheduled, so no other task waits for the caller.
+     *
+     * @param isIdle whether the turn has little else to do; on any thread
+     */
+    void postAlone(Runnable task, BooleanSupplier isIdle) {
+        tasks.add(task);
+        BooleanSupplier isAlone = () -> task.equals(tasks.peek()) && !scheduled.get() && isIdle.getAsBoolean();
+        if (isAlone.getAsBoolean()) {
+            loop.executeAfterCaller(turn, isAlone);
+        } else {
+            schedule();
+        }
+    }
+
+    /** Makes sure of a turn before what the loop is given next. */
+    void schedule() {
         if (scheduled.compareAndSet(false, true)) {
             loop.execute(this::runTurn);
         }

@@ -97,6 +97,10 @@ final class PendingReads {
         this.ask = ask;
     }
 
+    boolean isEmpty() {
+        return count == 0;
+    }
+
     void add(Ask whom, Duration timeout, CompletableFuture<Long> future) {
         Waiting read = admit(timeout, future);
         if (read != null) {

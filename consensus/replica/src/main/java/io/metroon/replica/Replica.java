@@ -114,7 +114,7 @@ public final class Replica<R> {
         if (command.length > commandBytesMax) {
             throw new IllegalArgumentException("a command of " + command.length + " bytes exceeds " + commandBytesMax);
         }
-        loop.post(() -> loop.propose(command, need, timeout, future));
+        loop.postRequest(() -> loop.propose(command, need, timeout, future));
         return future;
     }
 

@@ -70,6 +70,9 @@ final class ReplicaLoop<R> {
     private volatile String failed = "";
     private volatile boolean closing;
 
+    /** Whether commands or reads were waiting after the last turn. */
+    private volatile boolean hasRequests;
+
     ReplicaLoop(
             ReplicaRecovery<R> recovered,
             ReplicaSettings settings,
@@ -139,6 +142,14 @@ final class ReplicaLoop<R> {
     /** Runs the task on the loop. */
     void post(Runnable task) {
         mailbox.post(task);
+    }
+
+    /**
+     * The same for a command or a read. If it is the only one at this node, its caller may run the turn. Otherwise that turn could complete
+     * other requests of the same event loop, whose responses would be written within it, and a flood would delay heartbeats.
+     */
+    void postRequest(Runnable task) {
+        mailbox.postAlone(task, () -> !hasRequests);
     }
 
     Meta meta() {
@@ -244,6 +255,7 @@ final class ReplicaLoop<R> {
         CompletableFuture<Void> closed = new CompletableFuture<>();
         closing = true;
         transfer.close();
+        mailbox.schedule(); // a request may still wait for its caller's turn
         // Not by the mailbox: a replica that failed reads it no more.
         environment.loop().execute(() -> {
             failWaiting();
@@ -315,6 +327,7 @@ final class ReplicaLoop<R> {
         mailbox.runSome();
         reads.flush();
         step(new Input.Flush());
+        hasRequests = proposals.size() > 0 || !reads.isEmpty();
         view = core.view();
         log.flush(view.chosenUpTo()); // first: it only wakes a thread, while each send runs through the kernel's TCP
         network.flush();

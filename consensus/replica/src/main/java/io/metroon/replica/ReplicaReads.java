@@ -123,7 +123,7 @@ final class ReplicaReads {
     private CompletableFuture<Long> ask(PendingReads.Ask whom, Duration timeout) {
         CompletableFuture<Long> future = new CompletableFuture<>();
         if (!loop.refuseIfUnfit(future)) {
-            loop.post(() -> pending.add(whom, timeout, future));
+            loop.postRequest(() -> pending.add(whom, timeout, future));
         }
         return future;
     }

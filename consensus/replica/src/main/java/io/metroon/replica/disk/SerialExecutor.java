@@ -1,5 +1,7 @@
 package io.metroon.replica.disk;
 
+import java.util.function.BooleanSupplier;
+
 /**
  * Runs tasks one at a time, in order. In production its threads are never interrupted, since an interrupt closes a FileChannel; in the
  * simulator it is a queue in virtual time.
@@ -14,6 +16,14 @@ public interface SerialExecutor {
      * lock that a task takes.
      */
     default void executeHere(Runnable task) {
+        execute(task);
+    }
+
+    /**
+     * For a caller that may hold locks. If it is an event loop, it first ends its current work, and then calls {@link #executeHere} if
+     * {@code here} holds. So the task may run after later ones. In all other cases this is {@link #execute}.
+     */
+    default void executeAfterCaller(Runnable task, BooleanSupplier here) {
         execute(task);
     }
 }

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
@@ -90,6 +91,22 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
             if (timed != null && timerDue - timed.latest > timed.period / 2) {
                 wake();
             }
+        }
+    }
+
+    @Override
+    public void executeAfterCaller(Runnable task, BooleanSupplier here) {
+        Context caller = Context.isOnEventLoopThread() ? Vertx.currentContext() : null;
+        if (caller == null) {
+            execute(task);
+        } else {
+            caller.runOnContext(ignored -> {
+                if (here.getAsBoolean()) {
+                    executeHere(task);
+                } else {
+                    execute(task);
+                }
+            });
         }
     }
 

@@ -11,7 +11,7 @@ import java.util.function.IntSupplier;
 /**
  * The threads and clocks of a replica. Its loop is the event loop of the connections to other nodes, so that no message waits for a
  * change of threads. Every other lane has its own thread, with the node's number in its name. The threads of the log and of the state
- * machine take the loop's turn themselves if it is idle when they have a result.
+ * machine take the loop's turn themselves if it is idle when they have a result, and so does an event loop with the only request.
  */
 public final class ThreadedEnvironment implements AutoCloseable {
     private final EventLoopExecutor loop;

@@ -17,6 +17,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class EventLoopExecutorTest {
     private final Vertx vertx =
@@ -152,6 +154,34 @@ class EventLoopExecutorTest {
         });
 
         assertThat(onEventLoop).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void anotherEventLoop_decidesAfterItsOwnWorkWhetherToRunTheTask(boolean here) {
+        Vertx other = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(1));
+        CompletableFuture<Boolean> ranThere = new CompletableFuture<>();
+        AtomicBoolean wanted = new AtomicBoolean(!here);
+        try {
+            other.runOnContext(now -> {
+                Thread caller = Thread.currentThread();
+                loop.executeAfterCaller(() -> ranThere.complete(Thread.currentThread() == caller), wanted::get);
+                wanted.set(here);
+            });
+
+            assertThat(ranThere.join()).isEqualTo(here);
+        } finally {
+            other.close().await();
+        }
+    }
+
+    @Test
+    void aCallerThatIsNoEventLoop_leavesItsTaskToTheLoop() {
+        CompletableFuture<Boolean> onEventLoop = new CompletableFuture<>();
+
+        loop.executeAfterCaller(() -> onEventLoop.complete(Context.isOnEventLoopThread()), () -> true);
+
+        assertThat(onEventLoop.join()).isTrue();
     }
 
     @Test
