@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
+import com.google.protobuf.UnsafeByteOperations;
 import com.google.protobuf.WireFormat;
 import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.http.HttpErrors;
@@ -93,7 +94,10 @@ final class OperationProtobuf {
         }
         OperationMessage message;
         try {
-            message = OperationMessage.parseFrom(bytes);
+            CodedInputStream in = UnsafeByteOperations.unsafeWrap(bytes).newCodedInput();
+            in.enableAliasing(true); // the operation copies what it keeps
+            message = OperationMessage.parser().parseFrom(in);
+            in.checkLastTagWas(0);
         } catch (InvalidProtocolBufferException e) {
             throw malformed("operation " + index + " is not a valid metroon.v1.OperationMessage", e);
         }

@@ -1,10 +1,12 @@
 package io.metroon.namespace.codec;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.DiscardUnknownFieldsParser;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
@@ -83,22 +85,25 @@ public final class CommandCodec {
      */
     public static Request decode(byte[] bytes) {
         try {
-            CommandEnvelope envelope = KNOWN_FIELDS.parseFrom(bytes);
-            // The parser drops unknown fields, which makes the message shorter.
-            if (envelope.getFormat() == FORMAT && envelope.getSerializedSize() == bytes.length) {
+            CommandEnvelope envelope = parse(KNOWN_FIELDS, UnsafeByteOperations.unsafeWrap(bytes));
+            if (envelope.getFormat() == FORMAT) {
                 IdempotencyKey key = envelope.hasKey() ? key(envelope.getKey()) : null;
                 return new Request(command(envelope), key, envelope.getClockMillis());
             }
-        } catch (InvalidProtocolBufferException | IllegalArgumentException e) {
+        } catch (IllegalArgumentException e) {
             throw unknown();
         }
         throw unknown();
     }
 
-    /** Parses an operation of a batch or transaction, by the same rule. */
-    private static <M extends Message> M part(Parser<M> parser, ByteString bytes) {
+    /** Parses an entry, or an operation of a batch or transaction. Its fields refer to the bytes until a command copies them. */
+    private static <M extends Message> M parse(Parser<M> parser, ByteString bytes) {
         try {
-            M message = parser.parseFrom(bytes);
+            CodedInputStream in = bytes.newCodedInput();
+            in.enableAliasing(true);
+            M message = parser.parseFrom(in);
+            in.checkLastTagWas(0);
+            // The parser drops unknown fields, which makes the message shorter.
             if (message.getSerializedSize() != bytes.size()) {
                 throw unknown();
             }
@@ -115,7 +120,7 @@ public final class CommandCodec {
     private static Command batch(BatchMessage message) {
         List<Command.Keyed> items = new ArrayList<>(message.getItemsCount());
         for (int i = 0; i < message.getItemsCount(); i++) {
-            items.add(item(part(KNOWN_ITEM_FIELDS, message.getItems(i))));
+            items.add(item(parse(KNOWN_ITEM_FIELDS, message.getItems(i))));
         }
         return new Command.Batch(items);
     }
@@ -146,7 +151,7 @@ public final class CommandCodec {
             case PUT_CHUNKS -> OperationMessages.putChunks(envelope.getPutChunks());
             case TRANSACTION ->
                 new Command.Transaction(envelope.getTransaction().getCommandsList().stream()
-                        .map(bytes -> command(part(KNOWN_FIELDS, bytes)))
+                        .map(bytes -> command(parse(KNOWN_FIELDS, bytes)))
                         .toList());
             case ACCOUNT -> new Command.Account(AccountMessages.change(envelope.getAccount()));
             case SNAPSHOT -> new Command.Snapshot(SnapshotMessages.change(envelope.getSnapshot()));

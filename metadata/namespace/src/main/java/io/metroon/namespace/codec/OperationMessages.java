@@ -99,7 +99,7 @@ final class OperationMessages {
     static PutContentMessage putContent(Command.PutContent putContent) {
         return PutContentMessage.newBuilder()
                 .setPath(path(putContent.path()))
-                .setContent(ByteString.copyFrom(putContent.content()))
+                .setContent(UnsafeByteOperations.unsafeWrap(putContent.content()))
                 .setAttributes(attributes(putContent.attributes()))
                 .setCondition(condition(putContent.condition()))
                 .build();
@@ -206,7 +206,7 @@ final class OperationMessages {
                 .setAttributes(attributes(write.attributes()))
                 .setCondition(condition(write.condition()));
         if (write.data() instanceof Command.Data.Bytes data) {
-            message.setBytes(ByteString.copyFrom(data.bytes()));
+            message.setBytes(UnsafeByteOperations.unsafeWrap(data.bytes()));
         } else if (write.data() instanceof Command.Data.Chunks data) {
             message.setChunks(stageChunks(new Command.StageChunks(data.upload(), data.chunks())));
         } else {
