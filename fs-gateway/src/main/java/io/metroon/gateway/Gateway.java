@@ -172,7 +172,7 @@ public final class Gateway {
         facades.add(new PublicFacade(s3));
         facades.addAll(more);
         Dispatcher main = dispatchers.apply(new HttpGate(new BrowserRules(config, node), authenticator), service);
-        addPort(config.port(), true, main.router(vertx, facades), main);
+        addPort(config.port(), true, main.router(facades), main);
         lifecycle = s3 == null ? null : new Lifecycle(vertx, service, s3.root(), Clock.systemUTC());
         if (s3 != null) {
             NamespaceService retrying = new RetryingNamespace(service);

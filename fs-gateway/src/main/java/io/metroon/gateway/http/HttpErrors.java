@@ -27,13 +27,6 @@ public final class HttpErrors {
     /** Code of features of a protocol that Metroon doesn't support. */
     public static final String UNSUPPORTED = "ENOTSUP";
 
-    /** Status that the router of Vert.x gives to a malformed request. */
-    public static final int MALFORMED = 400;
-    /** Status that the router of Vert.x gives to a request without a route. */
-    public static final int ABSENT = 404;
-    /** Status that the router of Vert.x gives when a handler throws. */
-    public static final int BROKEN = 500;
-
     private static final Logger LOG = LoggerFactory.getLogger(HttpErrors.class);
     // Basic first: some WebDAV clients read only the first one.
     private static final List<Header> CHALLENGE = List.of(
@@ -208,15 +201,6 @@ public final class HttpErrors {
             return problem(431, PROTOCOL, "the header fields are too long", Retry.NO);
         }
         return problem(400, PROTOCOL, "malformed HTTP request", Retry.NO);
-    }
-
-    /** The problem of a request that failed in Vert.x' router, before it reached a resource. */
-    public static Problem ofRouter(int status, @Nullable Throwable failure) {
-        return switch (status) {
-            case MALFORMED -> problem(400, ErrorCode.EINVAL.name(), "the path or the Host is malformed", Retry.NO);
-            case ABSENT -> noSuchResource().problem();
-            default -> of(failure == null ? new IllegalStateException("status " + status) : failure);
-        };
     }
 
     /** Invalid argument. */

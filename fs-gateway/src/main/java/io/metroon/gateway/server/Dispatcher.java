@@ -29,12 +29,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
-import io.vertx.ext.web.Route;
-import io.vertx.ext.web.Router;
-import io.vertx.ext.web.RoutingContext;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.internal.http.HttpServerRequestInternal;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /**
  * Routes requests to resources; each request gets exactly one response. Admission, browser rules, authentication and
@@ -42,6 +42,7 @@ import java.util.Optional;
  */
 public final class Dispatcher {
     private static final Resource NOWHERE = Resource.under(Access.PUBLIC, "");
+    private static final Pattern BROKEN_ESCAPE = Pattern.compile("%(?!\\p{XDigit}{2})");
 
     private final NamespaceService service;
     private final ContentService contents;
@@ -75,39 +76,45 @@ public final class Dispatcher {
         this.writer = writer;
     }
 
-    /** One route for each resource, matched against the raw path, then error responses for everything else. */
-    public Router router(Vertx vertx, Iterable<Facade> facades) {
-        Router router = Router.router(vertx);
-        for (Facade facade : facades) {
-            for (Resource resource : facade.resources()) {
-                routes(router, facade, resource);
+    /** Serves the requests of a port by the resources of façades, and answers all others with errors. */
+    public Handler<HttpServerRequest> router(Iterable<Facade> facades) {
+        Routes routes = new Routes(facades);
+        return request -> {
+            try {
+                Routes.Route route = routes.find(checkedPath(request));
+                if (route == null) {
+                    dispatch(request, List::of, NOWHERE);
+                } else {
+                    dispatch(request, route.facade(), route.resource());
+                }
+            } catch (RuntimeException failure) {
+                refuse(request, HttpErrors.of(failure));
             }
-        }
-        Facade plain = List::of;
-        router.route().handler(routing -> dispatch(routing.request(), plain, NOWHERE));
-        for (int status : new int[] {HttpErrors.MALFORMED, HttpErrors.ABSENT, HttpErrors.BROKEN}) {
-            router.errorHandler(status, routing -> refuse(routing, HttpErrors.ofRouter(status, routing.failure())));
-        }
-        return router;
+        };
     }
 
-    private void routes(Router router, Facade facade, Resource resource) {
-        Route exact = router.route(resource.path()).useNormalizedPath(false);
-        exact.handler(routing -> dispatch(routing.request(), facade, resource));
-        if (resource.isSubtree()) {
-            Route below = router.route(resource.path() + "/*").useNormalizedPath(false);
-            below.handler(routing -> dispatch(routing.request(), facade, resource));
+    private static String checkedPath(HttpServerRequest request) {
+        String path = request.path();
+        boolean hasHost = ((HttpServerRequestInternal) request).isValidAuthority();
+        if (path == null
+                || path.isEmpty()
+                || (path.indexOf('%') >= 0 && BROKEN_ESCAPE.matcher(path).find())
+                || (!hasHost && request.version() != HttpVersion.HTTP_1_0)) {
+            throw HttpErrors.invalid("the path or the Host is malformed");
         }
+        if (!path.startsWith("/")) {
+            throw HttpErrors.noSuchResource();
+        }
+        return path;
     }
 
     /** Answers a request that the HTTP decoder refused; the connection is closed afterwards. */
     void refuseUndecodable(HttpServerRequest request) {
-        Problem problem = HttpErrors.undecodable(request.decoderResult().cause());
-        writer.write(request, NOWHERE, ProblemJson.response(problem), System.nanoTime());
+        refuse(request, HttpErrors.undecodable(request.decoderResult().cause()));
     }
 
-    private void refuse(RoutingContext routing, Problem problem) {
-        writer.write(routing.request(), NOWHERE, ProblemJson.response(problem), System.nanoTime());
+    private void refuse(HttpServerRequest request, Problem problem) {
+        writer.write(request, NOWHERE, ProblemJson.response(problem), System.nanoTime());
     }
 
     /** Serves all requests of a port by the only resource of a façade. */
