@@ -38,6 +38,7 @@ final class Connections {
 
     final Route route;
 
+    private final boolean leadsToName;
     private final int turnsMax;
     private final Tls tls;
     private final Names names;
@@ -71,6 +72,7 @@ final class Connections {
 
     Connections(Route route, int turnsMax, Tls tls, Names names, ScheduledExecutorService timer) {
         this.route = route;
+        leadsToName = !isAddress(route.firstHop().getHostString());
         this.turnsMax = turnsMax;
         this.tls = tls;
         this.names = names;
@@ -124,8 +126,7 @@ final class Connections {
     /** An idle connection; null if there is none. One that the node has closed would fail a request as if it might have been executed. */
     @Nullable Connection reuse(long nowNanos) {
         for (Idle next = poll(); next != null; next = poll()) {
-            boolean tooOld = nowNanos - next.connection.openedNanos >= LIFE.toNanos()
-                    && !isAddress(route.firstHop().getHostString());
+            boolean tooOld = leadsToName && nowNanos - next.connection.openedNanos >= LIFE.toNanos();
             if (!tooOld && next.connection.isQuiet()) {
                 return next.connection;
             }

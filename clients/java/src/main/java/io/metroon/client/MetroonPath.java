@@ -56,7 +56,23 @@ public final class MetroonPath implements Comparable<MetroonPath> {
      * @throws RefusedException {@code EINVAL} if the path does not start with {@code /} or contains an invalid name
      */
     public static MetroonPath of(String text) {
-        return parse(text, text.split("/", -1), false);
+        return isPlain(text) ? new MetroonPath(text) : parse(text, text.split("/", -1), false);
+    }
+
+    /** Whether a text is a valid path and its own encoding, as most are. */
+    private static boolean isPlain(String text) {
+        int name = 1;
+        for (int at = 1; at <= text.length(); at++) {
+            if (at == text.length() || text.charAt(at) == '/') {
+                if (text.regionMatches(name, "..", 0, at - name)) { // also an empty name, or one dot
+                    return false;
+                }
+                name = at + 1;
+            } else if (!PercentCode.isKept(text.charAt(at), false)) {
+                return false;
+            }
+        }
+        return text.startsWith("/");
     }
 
     /**

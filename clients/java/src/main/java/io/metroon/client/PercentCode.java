@@ -45,7 +45,7 @@ final class PercentCode {
         return encode(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    private static boolean isKept(int c, boolean keepsSlashes) {
+    static boolean isKept(int c, boolean keepsSlashes) {
         return (c >= 'a' && c <= 'z')
                 || (c >= 'A' && c <= 'Z')
                 || (c >= '0' && c <= '9')

@@ -3,7 +3,9 @@ package io.metroon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +31,27 @@ class MetroonPathTest {
         for (String text : List.of("", "a", "//", "/a/", "/a//b", "/.", "/a/../b", "/a\0b")) {
             assertThatThrownBy(() -> MetroonPath.ofBytes(Octets.of(text).toBytes()), text)
                     .isInstanceOf(RefusedException.class);
+        }
+    }
+
+    @Test
+    void everyShortTextWithoutAnEscape_meansTheSameAsItsEncoding() {
+        List<String> texts = new ArrayList<>(List.of(""));
+        for (int at = 0; texts.get(at).length() < 6; at++) {
+            for (String next : List.of("/", ".", "a", " ")) {
+                texts.add(texts.get(at) + next);
+            }
+        }
+        for (String text : texts) {
+            assertThat(outcome(MetroonPath::of, text)).as(text).isEqualTo(outcome(MetroonPath::ofEncoded, text));
+        }
+    }
+
+    private static String outcome(Function<String, MetroonPath> parser, String text) {
+        try {
+            return parser.apply(text).encoded();
+        } catch (RefusedException refused) {
+            return refused.toString();
         }
     }
 

@@ -26,6 +26,7 @@ public record SystemCall(int pid, List<String> words) {
     private static final int O_CHANGING = 01103;
 
     private static final int PATH_BYTES_MAX = 4_096;
+    private static final int USUAL_PATH_BYTES = 256;
 
     private static final int LINE_BYTES_MAX = 256;
     private static final ProcFiles CALLS = new ProcFiles("syscall");
@@ -166,7 +167,12 @@ public record SystemCall(int pid, List<String> words) {
 
     /** Null if it can't be seen. */
     private @Nullable String path(int index) {
-        byte[] bytes = new byte[PATH_BYTES_MAX];
+        String usual = path(index, USUAL_PATH_BYTES);
+        return usual != null ? usual : path(index, PATH_BYTES_MAX);
+    }
+
+    private @Nullable String path(int index, int bytesMax) {
+        byte[] bytes = new byte[bytesMax];
         for (int length = MEMORY.read(pid, argument(index), bytes), end = 0; end < length; end++) {
             if (bytes[end] == 0) {
                 return new String(bytes, 0, end, StandardCharsets.ISO_8859_1);
