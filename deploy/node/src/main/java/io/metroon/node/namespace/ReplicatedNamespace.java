@@ -50,7 +50,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Function;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -262,20 +261,16 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
             Replica<RevisionedReply> serving, Read read, ReadLevel level, long deadline) {
         CompletableFuture<ReadPermit> permit = serving.position(level, until(deadline));
         Context caller = Context.isOnEventLoopThread() ? Vertx.currentContext() : null;
-        RevisionedReply early = caller == null || serving.isQuarantined()
-                ? null
-                : read.atOnce().get().orElse(null);
-        if (caller == null || early == null) {
+        if (caller == null || serving.isQuarantined()) {
             return permit.thenCompose(position -> byReader(serving, read, level, deadline, position));
         }
-        Function<ReadPermit, CompletableFuture<RevisionedReply>> answer =
-                position -> early.revision() >= position.slot() && position.stillHolds()
-                        ? CompletableFuture.completedFuture(early)
-                        : byReader(serving, read, level, deadline, position);
-        // Never within the call: a caller that reads in a loop would nest without bound.
-        return permit.isDone()
-                ? permit.thenComposeAsync(answer, task -> caller.runOnContext(later -> task.run()))
-                : permit.thenCompose(answer);
+        // After the call, and so after this thread's turn that asks for the permit.
+        // Within it, a caller that reads in a loop would also nest without bound.
+        return CompletableFuture.supplyAsync(read.atOnce(), task -> caller.runOnContext(later -> task.run()))
+                .thenCompose(early -> permit.thenCompose(position ->
+                        early.isPresent() && early.get().revision() >= position.slot() && position.stillHolds()
+                                ? CompletableFuture.completedFuture(early.get())
+                                : byReader(serving, read, level, deadline, position)));
     }
 
     private CompletableFuture<RevisionedReply> byReader(
