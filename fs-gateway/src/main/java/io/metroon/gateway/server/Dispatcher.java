@@ -87,7 +87,7 @@ public final class Dispatcher {
                 } else {
                     dispatch(request, route.facade(), route.resource());
                 }
-            } catch (RuntimeException failure) {
+            } catch (RuntimeException | Error failure) {
                 refuse(request, HttpErrors.of(failure));
             }
         };
