@@ -41,8 +41,9 @@ final class FirstWrite {
         }
         TimeUnit.MILLISECONDS.sleep(WARM_UP_MILLIS);
         long killed = System.nanoTime();
-        load.killedNanos = killed;
         leader.destroyForcibly(); // SIGKILL
+        // Not before the signal: the old leader could answer a write that began in between.
+        load.killedNanos = System.nanoTime();
         try {
             return (load.writtenNanos.get(TIMEOUT_SECONDS, TimeUnit.SECONDS) - killed) / 1e6;
         } catch (TimeoutException | ExecutionException none) {
