@@ -2,6 +2,7 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.LiveFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -14,7 +15,6 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -47,12 +47,11 @@ class BugTableTest {
     }
 
     /** All sources by file name without extension; files with the same name are joined. */
-    private static Map<String, String> sources() throws IOException {
-        try (Stream<Path> files = Files.walk(CHECKOUT)) {
-            return files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> !file.toString().contains("/target/"))
-                    .collect(Collectors.toMap(BugTableTest::name, BugTableTest::read, String::concat));
-        }
+    private static Map<String, String> sources() {
+        return LiveFiles.below(CHECKOUT).stream()
+                .filter(file -> file.toString().endsWith(".java"))
+                .filter(file -> !file.toString().contains("/target/"))
+                .collect(Collectors.toMap(BugTableTest::name, BugTableTest::read, String::concat));
     }
 
     private static String name(Path file) {

@@ -6,6 +6,7 @@ import io.metroon.content.Hashes;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.testing.LiveFiles;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
@@ -129,23 +130,20 @@ class ContentTest {
         return bytes;
     }
 
+    private Path content(int node) {
+        return temporary.resolve("node-" + node + "/content");
+    }
+
     private List<Path> chunks(int node) {
-        try (Stream<Path> files = Files.walk(temporary.resolve("node-" + node + "/content"))) {
-            return files.filter(Files::isRegularFile)
-                    .filter(file -> !file.toString().contains("/damaged/"))
-                    .sorted()
-                    .toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return LiveFiles.chunks(content(node));
     }
 
     private void awaitChunks(int count, int... onNodes) {
         for (int node : onNodes) {
-            Awaitility.await()
-                    .atMost(60, TimeUnit.SECONDS)
-                    .ignoreExceptions()
-                    .untilAsserted(() -> assertThat(chunks(node)).hasSize(count));
+            Awaitility.await().atMost(60, TimeUnit.SECONDS).untilAsserted(() -> {
+                assertThat(content(node).resolve("unfinished")).isEmptyDirectory();
+                assertThat(chunks(node)).hasSize(count);
+            });
         }
     }
 
@@ -193,8 +191,7 @@ class ContentTest {
                 out.flush();
                 Awaitility.await()
                         .atMost(30, TimeUnit.SECONDS)
-                        .until(() -> chunks(1).stream()
-                                .anyMatch(file -> !file.toString().contains("unfinished")));
+                        .until(() -> !chunks(1).isEmpty());
             }
             awaitChunks(0, 1, 2, 3);
             assertThat(send(1, "GET", "/v1/fs/half", new byte[0]).statusCode()).isEqualTo(404);
@@ -295,7 +292,6 @@ class ContentTest {
         send(1, "DELETE", "/v1/snapshots/?name=s", new byte[0]);
         Awaitility.await()
                 .atMost(60, TimeUnit.SECONDS)
-                .ignoreExceptions()
                 .until(() -> Stream.of(1, 2, 3)
                         .noneMatch(node -> chunks(node).toString().contains(last)));
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.testing.LiveFiles;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
@@ -20,7 +21,6 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.Arrays;
@@ -29,7 +29,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -106,17 +105,12 @@ class DavContentTest {
     }
 
     private List<Path> chunks() {
-        try (Stream<Path> files = Files.walk(nodes.directory(1).resolve("content"))) {
-            return files.filter(Files::isRegularFile).toList();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return LiveFiles.below(nodes.directory(1).resolve("content"));
     }
 
     private void awaitChunks(int count) {
         Awaitility.await()
                 .atMost(120, TimeUnit.SECONDS)
-                .ignoreExceptions()
                 .untilAsserted(() -> assertThat(chunks()).hasSize(count));
     }
 

@@ -2,6 +2,7 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.testing.LiveFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -24,8 +24,8 @@ class ErrorTypesTest {
     void noProductionCode_distinguishesErrorsByMessage() throws IOException {
         List<String> found = new ArrayList<>();
         int read = 0;
-        try (Stream<Path> files = Files.walk(CHECKOUT)) {
-            for (Path file : files.filter(ErrorTypesTest::isProductionCode).toList()) {
+        for (Path file : LiveFiles.below(CHECKOUT)) {
+            if (isProductionCode(file)) {
                 Matcher match = DISTINGUISHED_BY_MESSAGE.matcher(Files.readString(file));
                 read++;
                 if (match.find()) {

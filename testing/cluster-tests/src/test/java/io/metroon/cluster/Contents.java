@@ -1,13 +1,11 @@
 package io.metroon.cluster;
 
+import io.metroon.testing.LiveFiles;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -17,8 +15,6 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Content for tests, and its expected chunks. */
 final class Contents {
@@ -86,19 +82,7 @@ final class Contents {
 
     /** The files of chunks on the disk of a node. */
     static Set<Path> chunkFiles(TestCluster cluster, int node) {
-        Path content = cluster.nodeDirectory(node).resolve("content");
-        try (Stream<Path> files = Files.walk(content)) {
-            return files.filter(file -> file.getFileName().toString().length() > 64)
-                    .filter(file -> file.toString().matches(".*/[0-9a-f]{2}/[^/]+"))
-                    .collect(Collectors.toCollection(TreeSet::new));
-        } catch (UncheckedIOException e) {
-            // Deleted during the listing: the next listing shows it.
-            return Set.of();
-        } catch (NoSuchFileException e) {
-            return Set.of();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return new TreeSet<>(LiveFiles.chunks(cluster.nodeDirectory(node).resolve("content")));
     }
 
     /** The hash of each chunk file, with duplicates. */

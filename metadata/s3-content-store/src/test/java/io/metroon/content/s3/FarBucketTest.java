@@ -14,6 +14,7 @@ import io.metroon.content.LackingChunks;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
+import io.metroon.testing.LiveFiles;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.net.URI;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -110,10 +110,8 @@ class FarBucketTest {
         return new ChunkCache(() -> store, directory.resolve("cache"), bytesMax, spareBytes::get);
     }
 
-    private List<Path> cached() throws IOException {
-        try (Stream<Path> all = Files.walk(directory)) {
-            return all.filter(Files::isRegularFile).toList();
-        }
+    private List<Path> cached() {
+        return LiveFiles.below(directory);
     }
 
     private static void requireReadable(ChunkCache cache, Chunk chunk) throws IOException {
