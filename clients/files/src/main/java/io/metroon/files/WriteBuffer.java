@@ -37,7 +37,10 @@ final class WriteBuffer {
 
         Budget(long limit) {
             this.limit = limit;
-            runBytes = (int) Math.min(RUN_BYTES_MAX, limit / 8);
+            // Each run costs a log entry and syncs on every node, so it is as long as a chunk if a writer's requests
+            // still fit.
+            boolean fitsChunks = limit >= (WriteQueue.IN_FLIGHT_MAX + 2L) * (RUN_BYTES_MAX + RANGE_OVERHEAD);
+            runBytes = fitsChunks ? RUN_BYTES_MAX : (int) (limit / 8);
         }
 
         /** Whether a write of up to {@link #runBytes} fits. It may grow the range before it and start another. */

@@ -45,7 +45,7 @@ final class WriteQueue {
     /** The most that the cluster accepts as one operation of a batch. */
     static final int SMALL_BYTES_MAX = 64 << 10;
 
-    private static final int IN_FLIGHT_MAX = 4;
+    static final int IN_FLIGHT_MAX = 4;
     /** A batch is one log entry, and a large one delays other clients. */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 

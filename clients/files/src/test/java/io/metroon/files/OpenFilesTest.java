@@ -227,6 +227,20 @@ class OpenFilesTest {
     }
 
     @Test
+    void aBudgetAsLargeAsThatOfAMount_sendsWholeChunks() {
+        try (OpenFiles large = new OpenFiles(
+                        client, new OpenFiles.Settings("test", 24 * MIB + MIB / 4, MIB), nanos::get, null);
+                OpenFile file = large.open(A, CREATE)) {
+            long before = client.requestsSent();
+            for (long at = 0; at < 32 * MIB; at += MIB) {
+                file.write(at, ByteBuffer.allocate(MIB));
+            }
+            file.flush();
+            assertThat(client.requestsSent() - before).isEqualTo(8);
+        }
+    }
+
+    @Test
     @Tag("full")
     void smallFile_costsTwoEntries_withItsAttributes_andAlsoIfItIsFlushedBeforeItsClose() {
         files.open(B, CREATE).close();
