@@ -110,7 +110,8 @@ final class EmbeddedContentStore implements ContentStore {
         List<Holder> learners = holders(now.learners(), purpose);
         // This node first: its copy serves the next read here.
         (now.votes() ? voters : learners).add(0, holder(null, purpose));
-        return MajorityPut.start(chunk, bytes, voters, now.needed(), learners).toCompletionStage();
+        return MajorityPut.start(new OutgoingChunk(chunk, bytes), voters, now.needed(), learners)
+                .toCompletionStage();
     }
 
     private List<Holder> holders(List<Peer> peers, DiskRoom.Purpose purpose) {
@@ -120,9 +121,10 @@ final class EmbeddedContentStore implements ContentStore {
     private Holder holder(@Nullable Peer peer, DiskRoom.Purpose purpose) {
         return holders.computeIfAbsent(
                 new Target(peer, purpose),
-                target -> new Holder((chunk, bytes) -> peer == null
-                        ? write(clientThreads, chunk, bytes, purpose).mapEmpty()
-                        : peerChunks.put(peer, chunk, bytes, purpose)));
+                target -> new Holder(sent -> peer == null
+                        ? write(clientThreads, sent.chunk(), sent.bytes(), purpose)
+                                .mapEmpty()
+                        : peerChunks.put(peer, sent, purpose)));
     }
 
     private Future<byte[]> write(WorkerExecutor threads, Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {

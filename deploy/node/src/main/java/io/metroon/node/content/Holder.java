@@ -1,6 +1,5 @@
 package io.metroon.node.content;
 
-import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -20,7 +19,7 @@ final class Holder {
     @FunctionalInterface
     interface Keeping {
         /** Completes when the member has stored the chunk durably. */
-        Future<Void> put(Chunk chunk, byte[] bytes);
+        Future<Void> put(OutgoingChunk chunk);
     }
 
     /** Whether it has too many chunks pending, so that it gets only those that need it for a majority. */
@@ -28,8 +27,8 @@ final class Holder {
         return open.get() >= OPEN_MAX;
     }
 
-    Future<Void> put(Chunk chunk, byte[] bytes) {
+    Future<Void> put(OutgoingChunk chunk) {
         open.incrementAndGet();
-        return keeping.put(chunk, bytes).onComplete(done -> open.decrementAndGet());
+        return keeping.put(chunk).onComplete(done -> open.decrementAndGet());
     }
 }

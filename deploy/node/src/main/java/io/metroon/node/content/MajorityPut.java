@@ -2,7 +2,6 @@ package io.metroon.node.content;
 
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
-import io.metroon.namespace.model.Chunk;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -16,8 +15,7 @@ import org.jspecify.annotations.Nullable;
  * missed when the log names the chunk. Thread-safe.
  */
 final class MajorityPut {
-    private final Chunk chunk;
-    private final byte[] bytes;
+    private final OutgoingChunk chunk;
     private final int needed;
     private final List<Holder> spare = new ArrayList<>();
     private final Promise<Void> majority = Promise.promise();
@@ -25,9 +23,8 @@ final class MajorityPut {
     private int open;
     private @Nullable Throwable cause;
 
-    private MajorityPut(Chunk chunk, byte[] bytes, int needed) {
+    private MajorityPut(OutgoingChunk chunk, int needed) {
         this.chunk = chunk;
-        this.bytes = bytes;
         this.needed = needed;
     }
 
@@ -38,10 +35,10 @@ final class MajorityPut {
      * @param needed how many of them make a majority
      * @param learners other members, which get the chunk as well unless they lag
      */
-    static Future<Void> start(Chunk chunk, byte[] bytes, List<Holder> voters, int needed, List<Holder> learners) {
-        MajorityPut put = new MajorityPut(chunk, bytes, needed);
+    static Future<Void> start(OutgoingChunk chunk, List<Holder> voters, int needed, List<Holder> learners) {
+        MajorityPut put = new MajorityPut(chunk, needed);
         put.begin(voters);
-        learners.stream().filter(learner -> !learner.lags()).forEach(learner -> learner.put(chunk, bytes));
+        learners.stream().filter(learner -> !learner.lags()).forEach(learner -> learner.put(chunk));
         return put.majority.future();
     }
 
@@ -57,7 +54,7 @@ final class MajorityPut {
     }
 
     private void ask(Holder voter) {
-        voter.put(chunk, bytes).onComplete(this::done);
+        voter.put(chunk).onComplete(this::done);
     }
 
     private void done(AsyncResult<Void> result) {
@@ -88,7 +85,7 @@ final class MajorityPut {
         boolean full = cause instanceof ContentStoreException failure && failure.kind() == Kind.NO_SPACE;
         return new ContentStoreException(
                 full ? Kind.NO_SPACE : Kind.UNAVAILABLE,
-                "only " + copies + " of the " + needed + " nodes that must store chunk " + chunk + " did: "
+                "only " + copies + " of the " + needed + " nodes that must store chunk " + chunk.chunk() + " did: "
                         + (cause == null ? "there are no other nodes" : cause.getMessage()));
     }
 }

@@ -2,7 +2,6 @@ package io.metroon.node.content;
 
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
-import io.metroon.content.Hashes;
 import io.metroon.gateway.http.Buffers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.disk.DiskRoom;
@@ -39,13 +38,13 @@ final class PeerChunks {
     }
 
     /** Stores a chunk at a peer; completes when it is durable there. Retries while the peer is busy. */
-    Future<Void> put(Peer peer, Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {
-        Map<String, String> headers = new HashMap<>(length(chunk));
-        headers.put(ChunkFacade.CHECKSUM, Hashes.checksum(chunk, bytes));
+    Future<Void> put(Peer peer, OutgoingChunk sent, DiskRoom.Purpose purpose) {
+        Map<String, String> headers = new HashMap<>(length(sent.chunk()));
+        headers.put(ChunkFacade.CHECKSUM, sent.checksum());
         if (purpose == DiskRoom.Purpose.PACKING) {
             headers.put(ChunkFacade.PACKED, "true");
         }
-        return put(peer, chunk, headers, bytes, RETRIES);
+        return put(peer, sent.chunk(), headers, sent.bytes(), RETRIES);
     }
 
     private Future<Void> put(Peer peer, Chunk chunk, Map<String, String> headers, byte[] bytes, int retries) {

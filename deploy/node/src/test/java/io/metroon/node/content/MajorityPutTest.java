@@ -18,18 +18,18 @@ class MajorityPutTest {
     private static final Chunk CHUNK = new Chunk(Hashes.of(BYTES), BYTES.length, 1);
 
     private final List<Promise<Void>> asked = new ArrayList<>();
-    private final Holder hangs = new Holder((chunk, bytes) -> {
+    private final Holder hangs = new Holder(chunk -> {
         Promise<Void> promise = Promise.promise();
         asked.add(promise);
         return promise.future();
     });
-    private final Holder keeps = new Holder((chunk, bytes) -> Future.succeededFuture());
-    private final Holder alsoKeeps = new Holder((chunk, bytes) -> Future.succeededFuture());
-    private final Holder fails = new Holder((chunk, bytes) ->
-            Future.failedFuture(new ContentStoreException(Kind.UNAVAILABLE, "this node does not answer")));
+    private final Holder keeps = new Holder(chunk -> Future.succeededFuture());
+    private final Holder alsoKeeps = new Holder(chunk -> Future.succeededFuture());
+    private final Holder fails = new Holder(
+            chunk -> Future.failedFuture(new ContentStoreException(Kind.UNAVAILABLE, "this node does not answer")));
 
     private static Future<Void> put(List<Holder> voters, List<Holder> learners) {
-        return MajorityPut.start(CHUNK, BYTES, voters, voters.size() / 2 + 1, learners);
+        return MajorityPut.start(new OutgoingChunk(CHUNK, BYTES), voters, voters.size() / 2 + 1, learners);
     }
 
     @Test
