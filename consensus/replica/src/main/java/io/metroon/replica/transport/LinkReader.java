@@ -6,9 +6,13 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
 import java.util.function.Consumer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Takes the bytes of an incoming connection whose greeting has ended, before Vert.x would copy and queue them. On its event loop. */
 final class LinkReader extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = LoggerFactory.getLogger(LinkReader.class);
+
     private final Consumer<ByteBuf> onBytes;
 
     private LinkReader(Consumer<ByteBuf> onBytes) {
@@ -26,6 +30,10 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
         ByteBuf bytes = (ByteBuf) message;
         try {
             onBytes.accept(bytes);
+        } catch (RuntimeException e) {
+            // Vert.x then closes the connection, which would pass for a failure of the network.
+            LOG.error("a frame from {} could not be handled", context.channel().remoteAddress(), e);
+            throw e;
         } finally {
             bytes.release();
         }
