@@ -3,6 +3,7 @@ package io.metroon.consensus.simulator;
 import io.metroon.replica.disk.SerialExecutor;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
@@ -11,6 +12,8 @@ import java.util.function.LongSupplier;
  * Sometimes the thread isn't scheduled for a while.
  */
 final class SimulatedExecutor implements SerialExecutor {
+    private static final long HICCUP_NANOS = 5_000_000;
+
     private final SimulatedProcess process;
     private final EventQueue events;
     private final SeededRandom random;
@@ -36,6 +39,16 @@ final class SimulatedExecutor implements SerialExecutor {
         }
     }
 
+    /** The caller is a thread too. While it isn't scheduled, later tasks overtake this one. */
+    @Override
+    public void executeAfterCaller(Runnable task, BooleanSupplier here) {
+        if (random.chance(process.hiccups())) {
+            events.after(process.spentNanos() + random.exponential(HICCUP_NANOS), () -> enqueue(task));
+        } else {
+            execute(task);
+        }
+    }
+
     private void enqueue(Runnable task) {
         waiting.addLast(task);
         if (!busy) {
@@ -47,7 +60,7 @@ final class SimulatedExecutor implements SerialExecutor {
         busy = true;
         long nanos = taskNanos.getAsLong();
         if (random.chance(process.hiccups())) {
-            nanos += random.exponential(5_000_000);
+            nanos += random.exponential(HICCUP_NANOS);
         }
         events.after(nanos, () -> process.whenRunning(this::finishFirst));
     }
