@@ -76,9 +76,9 @@ class Inputs:
         return random.Random(seed).sample(range(self.mebibytes * MIB // PAGE), len(self.names))
 
 
-def add_lines(directory: Path, names: list[str]) -> None:
+def add_lines(directory: Path, names: list[str], line: bytes) -> None:
     for name in names:
-        (directory / name).write_bytes((directory / name).read_bytes() + b"// one more line\n")
+        (directory / name).write_bytes((directory / name).read_bytes() + line)
 
 
 def prepare(work: Path, files: int, mebibytes: int) -> Inputs:
@@ -97,7 +97,7 @@ def prepare(work: Path, files: int, mebibytes: int) -> Inputs:
     branched = work / "branched"
     run(*GIT, "clone", repository, branched)
     run(*GIT, "-C", branched, "checkout", "-b", "other")
-    add_lines(branched, names)
+    add_lines(branched, names, b"// on the other branch\n")
     for step in (["commit", "-am", "other"], ["checkout", "main"]):
         run(*GIT, "-C", branched, *step)
     (work / "Makefile").write_text(MAKEFILE)
@@ -178,7 +178,8 @@ def checkout(directory: Path, _: Inputs) -> None:
 
 
 def edit(directory: Path, inputs: Inputs) -> None:
-    add_lines(directory / "project", inputs.names)
+    """No branch has the result, so that `commit` stores each file, with or without `checkout` before."""
+    add_lines(directory / "project", inputs.names, b"// one more line\n")
 
 
 def commit(directory: Path, _: Inputs) -> None:
