@@ -269,7 +269,7 @@ public final class OpenFile implements AutoCloseable {
                 files.awaitRoom(at > offset);
                 requireUsable();
                 requireNoLoss();
-                int length = Math.min(from.remaining(), files.budget.runBytes);
+                int length = Math.min(from.remaining(), files.budget.pieceBytes);
                 file.write(writer, at, from, length);
                 at += length;
             }

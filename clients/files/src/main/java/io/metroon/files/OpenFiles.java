@@ -654,7 +654,7 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    /** Waits until the buffers have room for one run of bytes. */
+    /** Waits until the buffers have room for one piece of a write. */
     void awaitRoom(boolean begun) {
         while (!budget.hasRoom()) {
             all().forEach(file -> file.queue.sealForRoom());

@@ -25,9 +25,15 @@ final class WriteBuffer {
     /** The memory of all files' ranges, from their first write until the cluster has answered. */
     static final class Budget {
         private static final int RUN_BYTES_MAX = 4 << 20;
+        /** The longest write that the kernel gives a mount. */
+        private static final int PIECE_BYTES_MAX = 1 << 20;
+        /** Those of one file in flight, the one being filled, and room for the next. */
+        private static final int RUNS_MIN = WriteQueue.IN_FLIGHT_MAX + 2;
 
         /** The length of a full range. */
         final int runBytes;
+        /** The most that is buffered after one look at the room. */
+        final int pieceBytes;
 
         private final long limit;
         /** Arrays of full ranges that are stored. New ones would live just long enough to keep the garbage collector copying them. */
@@ -37,15 +43,14 @@ final class WriteBuffer {
 
         Budget(long limit) {
             this.limit = limit;
-            // Each run costs a log entry and syncs on every node, so it is as long as a chunk if a writer's requests
-            // still fit.
-            boolean fitsChunks = limit >= (WriteQueue.IN_FLIGHT_MAX + 2L) * (RUN_BYTES_MAX + RANGE_OVERHEAD);
-            runBytes = fitsChunks ? RUN_BYTES_MAX : (int) (limit / 8);
+            // Each run costs a log entry and syncs on every node, so it is a whole chunk if enough of them fit.
+            runBytes = limit > (long) RUNS_MIN * RUN_BYTES_MAX + PIECE_BYTES_MAX ? RUN_BYTES_MAX : (int) (limit / 8);
+            pieceBytes = Math.min(runBytes, PIECE_BYTES_MAX);
         }
 
-        /** Whether a write of up to {@link #runBytes} fits. It may grow the range before it and start another. */
+        /** Whether a piece fits. It may fill up the ranges before its last one, and that may grow to a whole run. */
         boolean hasRoom() {
-            return used + 2L * (runBytes + RANGE_OVERHEAD) <= limit;
+            return used + pieceBytes + runBytes + 2L * RANGE_OVERHEAD <= limit;
         }
 
         void release(Range range) {

@@ -166,7 +166,7 @@ final class WriteQueue {
         gate = earlier;
     }
 
-    /** Buffers at most one run of bytes. */
+    /** Buffers one piece of a write. */
     void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
         // A write must not travel under a later lease, or overtake attributes that were set before it.
         if ((writer != null && !writer.lease().equals(handle.lease()))

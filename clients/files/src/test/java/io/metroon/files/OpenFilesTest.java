@@ -226,17 +226,22 @@ class OpenFilesTest {
         assertThat(client.requestsSent() - before).isEqualTo(runs);
     }
 
-    @Test
-    void aBudgetAsLargeAsThatOfAMount_sendsWholeChunks() {
-        try (OpenFiles large = new OpenFiles(
-                        client, new OpenFiles.Settings("test", 24 * MIB + MIB / 4, MIB), nanos::get, null);
-                OpenFile file = large.open(A, CREATE)) {
+    @ParameterizedTest
+    @CsvSource({"1, 32", "5, 4"})
+    void aBudgetAsLargeAsThatOfAMount_sendsWholeChunks(int writers, int mebibytes) {
+        try (OpenFiles large =
+                new OpenFiles(client, new OpenFiles.Settings("test", 25 * MIB + MIB / 2, MIB), nanos::get, null)) {
+            List<OpenFile> open = IntStream.range(0, writers)
+                    .mapToObj(number -> large.open(MetroonPath.of("/" + number), CREATE))
+                    .toList();
             long before = client.requestsSent();
-            for (long at = 0; at < 32 * MIB; at += MIB) {
-                file.write(at, ByteBuffer.allocate(MIB));
+            for (long at = 0; at < mebibytes; at++) {
+                for (OpenFile file : open) {
+                    file.write(at * MIB, ByteBuffer.allocate(MIB));
+                }
             }
-            file.flush();
-            assertThat(client.requestsSent() - before).isEqualTo(8);
+            open.forEach(OpenFile::flush);
+            assertThat(client.requestsSent() - before).isEqualTo(writers * mebibytes / 4);
         }
     }
 

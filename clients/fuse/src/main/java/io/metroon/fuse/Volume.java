@@ -71,7 +71,9 @@ final class Volume {
     /** Of the heap, for names and attributes; for data to send; and for data that is read ahead. */
     private static final double NODES_SHARE = 0.31;
 
-    private static final double WRITES_SHARE = 0.18;
+    /** Of the default heap this is over 25 MiB, which {@link OpenFiles} needs to write whole chunks. */
+    private static final double WRITES_SHARE = 0.19;
+
     private static final double READS_SHARE = 0.135;
 
     static final double DISK_INDEX_SHARE = 0.04;
