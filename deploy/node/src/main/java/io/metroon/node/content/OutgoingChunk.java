@@ -3,9 +3,30 @@ package io.metroon.node.content;
 import io.metroon.content.Hashes;
 import io.metroon.namespace.model.Chunk;
 
-/** A chunk on its way to the members, with the {@linkplain Hashes#checksum checksum} that each of them checks. */
-record OutgoingChunk(Chunk chunk, byte[] bytes, String checksum) {
+/** A chunk on its way to the members. Thread-safe. */
+final class OutgoingChunk {
+    private final Chunk chunk;
+    private final byte[] bytes;
+    private String checksum = "";
+
     OutgoingChunk(Chunk chunk, byte[] bytes) {
-        this(chunk, bytes, Hashes.checksum(chunk, bytes));
+        this.chunk = chunk;
+        this.bytes = bytes;
+    }
+
+    Chunk chunk() {
+        return chunk;
+    }
+
+    byte[] bytes() {
+        return bytes;
+    }
+
+    /** What other members check. It is computed for the first of them, so this node's own copy doesn't wait for it. */
+    synchronized String checksum() {
+        if (checksum.isEmpty()) {
+            checksum = Hashes.checksum(chunk, bytes);
+        }
+        return checksum;
     }
 }
