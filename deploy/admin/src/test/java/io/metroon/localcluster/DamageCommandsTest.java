@@ -114,9 +114,14 @@ class DamageCommandsTest {
         Path copy = put("/rotten/f").get(1);
         byte[] bytes = Files.readAllBytes(copy);
         bytes[BYTES] ^= 1;
-        Files.write(copy, bytes);
 
-        assertThat(run("fsck", "--read", "/rotten")).startsWith("5 degraded").contains("/rotten/f");
+        // If both the upload and the repair have brought the chunk, the later one replaces the damaged file.
+        await().atMost(TIMEOUT).untilAsserted(() -> {
+            Files.write(copy, bytes);
+            assertThat(run("fsck", "--read", "/rotten"))
+                    .startsWith("5 degraded")
+                    .contains("/rotten/f");
+        });
         await().atMost(TIMEOUT).until(() -> run("fsck", "--read", "/rotten").startsWith("0 "));
     }
 

@@ -143,7 +143,13 @@ class RoutineTasksTest {
     void chunksThatVanishFromADisk_areAllFetchedAgain_whenOneIsMissed() throws IOException {
         files.write(20, () -> 3, "");
         soon().until(() -> cluster.status().findValuesAsText("contentLacking").equals(List.of("0", "0", "0")));
-        new ClusterDirectory(cluster.directory(3).resolve("content")).delete();
+        Path content = cluster.directory(3).resolve("content");
+        // The other two nodes may have acknowledged the last write.
+        soon().untilAsserted(() -> {
+            assertThat(cluster.chunks(3)).containsAll(files.hashes());
+            assertThat(content.resolve("unfinished")).isEmptyDirectory();
+        });
+        new ClusterDirectory(content).delete();
 
         cluster.must(3, "GET", "/v1/content/f20", "");
 

@@ -247,6 +247,7 @@ class ContentTest {
     @Tag("full")
     void onlyNodesOfTheCluster_getChunks() {
         put(1, "/f", bytes(CHUNK));
+        awaitChunks(1, 1);
         String name = chunks(1).get(0).getFileName().toString();
         String[] known = {"metroon-cluster", cluster, "metroon-chunk-length", Integer.toString(CHUNK)};
 

@@ -12,12 +12,15 @@ import io.metroon.node.config.NodeDirectory;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
@@ -87,13 +90,14 @@ class DamagedStoreTest {
 
     private static void flip(NodeConfig node, int file) throws IOException {
         for (Path run : files(node, ".run")) {
-            int at = Files.readString(run, StandardCharsets.ISO_8859_1)
-                    .indexOf(content(file).substring(0, 100));
-            try (RandomAccessFile open = new RandomAccessFile(run.toFile(), "rw")) {
+            try (FileChannel open = FileChannel.open(run, StandardOpenOption.WRITE)) {
+                int at = Files.readString(run, StandardCharsets.ISO_8859_1)
+                        .indexOf(content(file).substring(0, 100));
                 if (at >= 0) {
-                    open.seek(at);
-                    open.write('=');
+                    open.write(ByteBuffer.wrap(new byte[] {'='}), at);
                 }
+            } catch (NoSuchFileException replaced) {
+                // The node has deleted a run that it no longer reads.
             }
         }
     }

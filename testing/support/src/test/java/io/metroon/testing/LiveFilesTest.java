@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LiveFilesTest {
     @Test
-    void aChunkThatIsBeingReplaced_isListedOnce(@TempDir Path content) throws Exception {
+    void temporaryFilesThatComeAndGo_areNoChunks_andFailNoListing(@TempDir Path content) throws Exception {
         String name = "ab".repeat(32) + "-0000000000000001";
         Path chunk =
                 Files.createFile(Files.createDirectory(content.resolve("ab")).resolve(name));
