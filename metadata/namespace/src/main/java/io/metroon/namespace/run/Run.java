@@ -22,6 +22,9 @@ public final class Run implements SortedRows {
      */
     private final AtomicReferenceArray<byte @Nullable []> tableEnds = new AtomicReferenceArray<>(1 << Byte.SIZE);
 
+    /** For each table, the highest key that {@link #lookForEnd} has found in it. */
+    private final AtomicReferenceArray<byte @Nullable []> highestFound = new AtomicReferenceArray<>(1 << Byte.SIZE);
+
     /**
      * The rows of a file between two keys, inclusive. Rows outside of them don't count.
      *
@@ -78,6 +81,22 @@ public final class Run implements SortedRows {
         return part == null || isBehindTable(key) ? null : part.file().get(key);
     }
 
+    /**
+     * Finds out whether a table ends before the number with which a key begins. Each look either lowers the known end of the table, or raises its
+     * highest known key. So there is at most one for each number, and random keys cause few.
+     */
+    public void lookForEnd(byte[] key) {
+        byte[] number = Arrays.copyOf(key, 1 + Long.BYTES);
+        int table = Byte.toUnsignedInt(number[0]);
+        byte[] highest = highestFound.get(table);
+        if (!isKnownBehindTable(number) && (highest == null || Arrays.compareUnsigned(number, highest) > 0)) {
+            Row next = scanNotingEnd(number).peek();
+            if (next != null && next.key()[0] == number[0]) {
+                highestFound.set(table, next.key());
+            }
+        }
+    }
+
     private @Nullable Part partOf(byte[] key) {
         int at = ceiling(key);
         return at == parts.size() || parts.get(at).beginsAfter(key) ? null : parts.get(at);
@@ -103,7 +122,7 @@ public final class Run implements SortedRows {
         return isBehindTable(from) ? Collections.emptyIterator() : scanNotingEnd(from);
     }
 
-    private Iterator<Row> scanNotingEnd(byte[] from) {
+    private Lookahead<Row> scanNotingEnd(byte[] from) {
         Lookahead<Row> rows = Lookahead.of(scan(from));
         Row first = rows.peek();
         if (first == null || first.key()[0] != from[0]) {

@@ -10,12 +10,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.RandomCommands;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.run.Row;
@@ -37,6 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An event loop may answer a read only if that touches no file and few rows. */
 class ShortReadTest {
@@ -84,6 +87,36 @@ class ShortReadTest {
         assertThat(atOnce(stat("/f"))).isPresent();
         assertThat(tester.namespace.shortRead(new ReadMode.Stale()).of(List.of(stat("/f"), stat("/"))))
                 .isPresent();
+    }
+
+    @Test
+    void aMissingName_isAnsweredAtOnce_inADirectoryThatIsNewerThanTheFiles() {
+        tester.must(file("/f"));
+        tester.namespace.checkpoint().join();
+        tester.must(directory("/new"));
+        tester.ask(stat("/new/first"));
+
+        assertThat(atOnce(stat("/new/second"))).isPresent();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPartOfAnOpenFile_isAnsweredAtOnce_afterAnEarlierPart(boolean changedInPlace) {
+        tester.must(tester.chunked("/f", 1 << 20));
+        if (changedInPlace) {
+            tester.must(write("/f", 500_000, "x".repeat(1_000)));
+        }
+        Reply.Leases lease = (Reply.Leases) tester.run(new Command.Lease(new LeaseChange.Acquire("")));
+        Anchor.Handle handle = new Anchor.Handle(lease.leases().get(0).id(), 1);
+        tester.must(new Command.Lease(
+                new LeaseChange.Open(handle, path("/f"), LeaseChange.Access.READ, null, false, false)));
+        tester.namespace.checkpoint().join();
+        Query later = new Query.GetRange(path("/f").with(handle), 8_192, 4_096);
+        assertThat(atOnce(later)).isEmpty();
+
+        tester.ask(new Query.GetRange(path("/f").with(handle), 0, 4_096));
+
+        assertThat(atOnce(later).orElseThrow().reply()).isInstanceOf(Reply.Range.class);
     }
 
     @Test

@@ -56,6 +56,27 @@ class RunTest {
         assertThat(run.scan(Table.NAME, new byte[] {7}, 1).next().value()).isEqualTo(first);
     }
 
+    @Test
+    void missingNames_costOneLookForTheEndOfTheirTable_forEachDirectory() {
+        byte[] first = Table.DENTRY.place(Table.DENTRY.keyOf(1, 0).bytes());
+        byte[] last = Table.USAGE.place(new byte[] {7});
+        RowTree tree = new RowTree();
+        tree.put(first, first);
+        tree.put(last, last);
+        Layers run = new RunCache()
+                .over(List.of(new Run(List.of(new Run.Part(counted(tree.version()), first, last, false)))));
+
+        for (int directory = 1; directory <= 10; directory++) {
+            for (int name = 1; name <= 100; name++) {
+                assertThat(run.get(Table.DENTRY.place(
+                                Table.DENTRY.keyOf(directory, name).bytes())))
+                        .isNull();
+            }
+        }
+
+        assertThat(reads).as("the first directory's names, and a few looks").isBetween(100, 104);
+    }
+
     private SortedRows counted(SortedRows rows) {
         return new SortedRows() {
             @Override

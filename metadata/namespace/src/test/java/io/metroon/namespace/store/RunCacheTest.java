@@ -1,0 +1,97 @@
+package io.metroon.namespace.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.run.NotOnHeapException;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
+import io.metroon.testing.Effort;
+import io.metroon.testing.Seeds;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** What the cache and the runs remember never changes an answer. */
+class RunCacheTest {
+
+    private static final List<Table> TABLES = List.of(Table.DENTRY, Table.NAME, Table.EXTENT, Table.PIECE);
+
+    /** A removed row, and one for each size that the cache tells apart. */
+    private static final int[] VALUE_BYTES = {0, 20, 20, 7_000, 13_000};
+
+    private static final int READS = 1_000;
+
+    private final NavigableMap<byte[], byte[]> model = new TreeMap<>(Arrays::compareUnsigned);
+
+    static LongStream seeds() {
+        return Seeds.of("namespace", Effort.of(2, 50));
+    }
+
+    @Tag(Effort.SCALED)
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void lookupsAndScans_agreeWithAMap_whileRunsAreAdded(long seed) {
+        Random random = new Random(seed);
+        RunCache cache = new RunCache();
+        List<Run> runs = new ArrayList<>();
+        for (int numbers = 2; numbers < 10; numbers++) {
+            runs.add(0, run(random, numbers));
+            Layers layers = cache.over(List.copyOf(runs));
+            int refused = 0;
+            for (int read = 0; read < READS; read++) {
+                try {
+                    check(read % 2 == 0 ? layers.onHeap() : layers, key(random, numbers + 2), random.nextInt(5));
+                } catch (NotOnHeapException e) {
+                    assertThat(read).isEven();
+                    refused++;
+                }
+            }
+            assertThat(refused).isBetween(1, READS / 2 - 1);
+        }
+    }
+
+    private static RowKey.Encoded key(Random random, int numbers) {
+        return TABLES.get(random.nextInt(TABLES.size())).keyOf(random.nextInt(numbers), random.nextInt(3));
+    }
+
+    private Run run(Random random, int numbers) {
+        NavigableMap<byte[], byte[]> rows = new TreeMap<>(Arrays::compareUnsigned);
+        for (int row = 0; row < 15; row++) {
+            RowKey.Encoded key = key(random, numbers);
+            byte[] value = new byte[VALUE_BYTES[random.nextInt(VALUE_BYTES.length)]];
+            random.nextBytes(value);
+            rows.put(key.table().place(key.bytes()), value);
+        }
+        model.putAll(rows);
+        model.values().removeIf(value -> value.length == 0);
+        RowTree tree = new RowTree();
+        rows.forEach(tree::put);
+        return new Run(List.of(new Run.Part(tree.version(), rows.firstKey(), rows.lastKey(), true)));
+    }
+
+    /** Scans so many rows, or for 0 looks one up. */
+    private void check(View view, RowKey.Encoded key, int rows) {
+        Table table = key.table();
+        byte[] place = table.place(key.bytes());
+        if (rows == 0) {
+            assertThat(view.get(table, key.bytes())).isEqualTo(model.get(place));
+        } else {
+            assertThat(view.scan(table, key.bytes(), 0).stream()
+                            .limit(rows)
+                            .map(Row::value)
+                            .map(Arrays::hashCode)
+                            .toList())
+                    .isEqualTo(model.subMap(place, table.end()).values().stream()
+                            .limit(rows)
+                            .map(Arrays::hashCode)
+                            .toList());
+        }
+    }
+}
