@@ -1,21 +1,24 @@
 package io.metroon.fuse.kernel;
 
-import java.io.IOException;
-import java.io.RandomAccessFile;
-import java.io.UncheckedIOException;
+import com.sun.jna.Native;
+import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.Nullable;
 
-/** Keeps one file in {@code /proc/PID} of the last callers open. An open costs several times as much as a read, which a lookup of each name needs. Thread-safe. */
+/**
+ * Keeps one file in {@code /proc/PID} of the last callers open. An open costs several times as much as a read, which a lookup of each name
+ * needs. A mount that may not trace its callers gets EPERM each time, for which Java's files would build an exception. Thread-safe.
+ */
 final class ProcFiles {
     private static final int FILES_MAX = 32;
+    private static final int O_CLOEXEC = 02000000;
 
     private final String name;
 
     /** A thread takes a file out while it reads. */
     private final AtomicReferenceArray<@Nullable Open> idle = new AtomicReferenceArray<>(FILES_MAX);
 
-    private record Open(int pid, RandomAccessFile file) {}
+    private record Open(int pid, int descriptor) {}
 
     ProcFiles(String name) {
         this.name = name;
@@ -25,19 +28,18 @@ final class ProcFiles {
     int read(int pid, long offset, byte[] into) {
         int slot = Math.floorMod(pid, FILES_MAX);
         Open open = idle.getAndSet(slot, null);
+        long count = open != null && open.pid == pid ? Syscalls.pread(open.descriptor, into, into.length, offset) : 0;
         // A file can't be read once its thread has ended or its memory is freed, even if a new thread has the id.
-        int count = open != null && open.pid == pid ? read(open, offset, into) : 0;
-        if (count == 0) {
+        if (count == 0 || (count < 0 && Native.getLastError() != Errno.EPERM.number)) {
             close(open);
-            try {
-                open = new Open(pid, new RandomAccessFile("/proc/" + pid + "/" + name, "r"));
-            } catch (IOException hidden) {
+            open = new Open(pid, Syscalls.open(Syscalls.path(Path.of("/proc/" + pid + "/" + name)), O_CLOEXEC));
+            if (open.descriptor < 0) {
                 return 0;
             }
-            count = read(open, offset, into);
+            count = Syscalls.pread(open.descriptor, into, into.length, offset);
         }
         close(idle.getAndSet(slot, open));
-        return count;
+        return (int) Math.max(0, count);
     }
 
     /** Has the next read open the file again. {@code mem} stays with its memory, which a child of vfork(2) has left to its parent. */
@@ -45,22 +47,9 @@ final class ProcFiles {
         close(idle.getAndSet(Math.floorMod(pid, FILES_MAX), null));
     }
 
-    private static int read(Open open, long offset, byte[] into) {
-        try {
-            open.file.seek(offset);
-            return Math.max(0, open.file.read(into));
-        } catch (IOException hidden) {
-            return 0;
-        }
-    }
-
     private static void close(@Nullable Open open) {
-        try {
-            if (open != null) {
-                open.file.close();
-            }
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
+        if (open != null) {
+            Syscalls.close(open.descriptor);
         }
     }
 }

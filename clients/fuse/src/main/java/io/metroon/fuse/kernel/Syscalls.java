@@ -93,6 +93,8 @@ final class Syscalls {
 
     static native long read(int descriptor, long address, long length);
 
+    static native long pread(int descriptor, byte[] into, long length, long offset);
+
     static native long write(int descriptor, long address, long length);
 
     static native int mount(byte[] source, byte[] target, byte[] type, long flags, byte[] options);
