@@ -6,7 +6,8 @@ copy each. It syncs its log, and its chunks in the background. bindfs passes cal
 take turns in each round, and ratios are taken within a round. A table shows their median and their range.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
-Two further clusters take part only if they are named: "secured" has TLS and a user who isn't root, and "raft" the other engine.
+Three further systems take part only if they are named: "secured" has TLS and a user who isn't root, and "raft" the other engine.
+"unprivileged" is a mount that may not trace its callers, as one without root where Yama restricts ptrace. It needs root to drop that right.
 
 The job "lone" times one create after the other beside the floor, and "new" the first 2,000 in a new cluster and mount, also of the baseline.
 The job "write" is also compared with three synced copies on the local disk.
@@ -361,14 +362,14 @@ def up(machine: Machine, launcher: Path, data: Path, port: int, *more: str) -> N
     run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port), *more)
 
 
-def metroon(machine: Machine, port: int, name: str = "metroon", *more: str, variable: str = "METROON") -> Path:
+def metroon(machine: Machine, port: int, name: str = "metroon", *more: str, variable: str = "METROON", under: tuple[str, ...] = ()) -> Path:
     launcher = Path(os.environ[variable]).absolute()
     data = machine.work / variable.lower()
     if port not in machine.clusters:
         up(machine, launcher, data, port)
         machine.clusters.add(port)
     run(launcher, "mkdir", "--data", data, f"/{name}")
-    points = [machine.mount(one, lambda point: [launcher, "mount", "--foreground", *more, "--data", data, f"/{name}", point])
+    points = [machine.mount(one, lambda point: [*under, launcher, "mount", "--foreground", *more, "--data", data, f"/{name}", point])
               for one in ([name, f"{name}-second"] if machine.mounts_twice else [name])]
     machine.ports[points[0]] = port
     return points[0]
@@ -376,6 +377,10 @@ def metroon(machine: Machine, port: int, name: str = "metroon", *more: str, vari
 
 def delegated(machine: Machine, port: int) -> Path:
     return metroon(machine, port, "delegated", "--delegate")
+
+
+def unprivileged(machine: Machine, port: int) -> Path:
+    return metroon(machine, port, "unprivileged", under=("setpriv", "--bounding-set=-sys_ptrace"))
 
 
 def secured(machine: Machine, port: int) -> Path:
@@ -485,6 +490,7 @@ SYSTEMS = {
     "metroon": System("Metroon", "java", metroon),
     "delegated": System("with `--delegate`", "java", delegated),
     "secured": System("with TLS and a user", "java", secured),
+    "unprivileged": System("without ptrace", "java", unprivileged),
     "raft": System("with Raft", "java", raft),
     "baseline": System("baseline", "java", baseline, "BASELINE"),
     "baseline-delegated": System("baseline with `--delegate`", "java", baseline_delegated, "BASELINE"),
@@ -493,7 +499,7 @@ SYSTEMS = {
     "bindfs": System("bindfs", "bindfs", bindfs),
 }
 OWN = ("metroon", "delegated")
-VARIANTS = ("secured", "raft")
+VARIANTS = ("secured", "unprivileged", "raft")
 PEERS = ("moosefs", "seaweedfs", "bindfs")
 # Jobs with tables of their own.
 LONE_JOBS = ["lone", "new"]
