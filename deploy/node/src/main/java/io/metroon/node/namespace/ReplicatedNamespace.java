@@ -267,12 +267,10 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         // After the call, and so after this thread's turn that asks for the permit.
         // Within it, a caller that reads in a loop would also nest without bound.
         return CompletableFuture.supplyAsync(read.atOnce(), task -> caller.runOnContext(later -> task.run()))
-                .thenCompose(early -> permit.thenCompose(position -> early.isPresent()
-                                && !serving.isQuarantined()
-                                && early.get().revision() >= position.slot()
-                                && position.stillHolds()
-                        ? CompletableFuture.completedFuture(early.get())
-                        : byReader(serving, read, level, deadline, position)));
+                .thenCompose(early -> permit.thenCompose(position ->
+                        early.isPresent() && early.get().revision() >= position.slot() && position.stillHolds()
+                                ? CompletableFuture.completedFuture(early.get())
+                                : byReader(serving, read, level, deadline, position)));
     }
 
     private CompletableFuture<RevisionedReply> byReader(

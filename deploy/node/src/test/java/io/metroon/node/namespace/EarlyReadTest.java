@@ -1,6 +1,7 @@
 package io.metroon.node.namespace;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
@@ -9,6 +10,7 @@ import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.FilePath;
@@ -26,9 +28,10 @@ import io.metroon.replica.disk.RealDisk;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,6 +41,7 @@ class EarlyReadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Vertx vertx = Vertx.vertx();
+    private final Vertx callers = Vertx.vertx();
     private final AtomicInteger readerTasks = new AtomicInteger();
     private final ReplicatedNamespace service = new ReplicatedNamespace(
             new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT),
@@ -47,41 +51,73 @@ class EarlyReadTest {
             },
             nanos -> {});
 
+    private ThreadedEnvironment threads;
+    private Replica<RevisionedReply> replica;
+
+    @TempDir
+    Path home;
+
+    /** The other members never answer. */
+    private void start(int members) throws Exception {
+        new ClusterBootstrap(IntStream.rangeClosed(1, members)
+                        .mapToObj(node ->
+                                new NodeConfig.Addresses(node, Address.loopback(node), Address.loopback(10 + node)))
+                        .toList())
+                .format(1, home);
+        threads = new ThreadedEnvironment(1, vertx, vertx.getOrCreateContext(), (reason, cause) -> {
+            throw new IllegalStateException(reason, cause);
+        });
+        replica = Replica.open(
+                ReplicaSettings.DEFAULT,
+                1,
+                new RealDisk(home),
+                new LeaseReadTest.NoPeers(),
+                threads.surroundings(),
+                service,
+                Observer.NONE,
+                CoreFactory.ENGINES);
+        service.serve(replica);
+    }
+
     @AfterEach
-    void stop() {
+    void stop() throws Exception {
+        replica.shutdown().get();
+        threads.close();
+        callers.close().await();
         vertx.close().await();
     }
 
     @Test
-    void thatAnswer_countsOnlyIfItsStateIsFreshEnough(@TempDir Path home) throws Exception {
-        new ClusterBootstrap(List.of(new NodeConfig.Addresses(1, Address.loopback(1), Address.loopback(2))))
-                .format(1, home);
-        try (ThreadedEnvironment threads =
-                new ThreadedEnvironment(1, vertx, vertx.getOrCreateContext(), (reason, cause) -> {
-                    throw new IllegalStateException(reason, cause);
-                })) {
-            Replica<RevisionedReply> replica = Replica.open(
-                    ReplicaSettings.DEFAULT,
-                    1,
-                    new RealDisk(home),
-                    new LeaseReadTest.NoPeers(),
-                    threads.surroundings(),
-                    service,
-                    Observer.NONE,
-                    CoreFactory.ENGINES);
-            service.serve(replica);
-            long revision = create("/first");
-            assertThat(stat("/first", new ReadMode.Linearizable()).get().reply())
-                    .isInstanceOf(Reply.Stated.class);
-            assertThat(stat("/second", new ReadMode.Stale()).get().reply()).isInstanceOf(Refusal.class);
-            assertThat(readerTasks).hasValue(0);
+    void thatAnswer_countsOnlyIfItsStateIsFreshEnough() throws Exception {
+        start(1);
+        long revision = create("/first");
+        assertThat(stat("/first", new ReadMode.Linearizable()).get().reply()).isInstanceOf(Reply.Stated.class);
+        assertThat(stat("/second", new ReadMode.Stale()).get().reply()).isInstanceOf(Refusal.class);
+        assertThat(readerTasks).hasValue(0);
 
-            CompletableFuture<RevisionedReply> waiting = stat("/second", new ReadMode.AtLeast(revision + 1));
-            create("/second");
+        CompletableFuture<RevisionedReply> waiting = stat("/second", new ReadMode.AtLeast(revision + 1));
+        create("/second");
 
-            assertThat(waiting.get().reply()).isInstanceOf(Reply.Stated.class);
-            replica.shutdown().get();
-        }
+        assertThat(waiting.get().reply()).isInstanceOf(Reply.Stated.class);
+    }
+
+    @Test
+    void itDoesNotCount_ifDamageIsFoundMeanwhile() throws Exception {
+        start(3);
+        assertThat(stat("/", new ReadMode.Stale())).succeedsWithin(PATIENCE);
+        CompletableFuture<CompletableFuture<RevisionedReply>> begun = new CompletableFuture<>();
+
+        callers.runOnContext(ignored -> {
+            begun.complete(service.query(new Query.GetStat(FilePath.ROOT, true, false), new ReadMode.Stale(), PATIENCE)
+                    .toCompletableFuture());
+            replica.damaged("a wrong checksum");
+            await().atMost(PATIENCE).until(replica::isQuarantined);
+        });
+
+        assertThat(begun.get())
+                .failsWithin(PATIENCE)
+                .withThrowableOfType(ExecutionException.class)
+                .withCauseInstanceOf(ServiceException.class);
     }
 
     private long create(String path) throws Exception {
@@ -93,7 +129,7 @@ class EarlyReadTest {
     private CompletableFuture<RevisionedReply> stat(String path, ReadMode mode) throws Exception {
         Query query = new Query.GetStat(FilePath.parse(path), true, false);
         CompletableFuture<CompletableFuture<RevisionedReply>> begun = new CompletableFuture<>();
-        vertx.runOnContext(
+        callers.runOnContext(
                 ignored -> begun.complete(service.query(query, mode, PATIENCE).toCompletableFuture()));
         return begun.get();
     }
