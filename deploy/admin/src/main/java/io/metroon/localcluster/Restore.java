@@ -3,6 +3,7 @@ package io.metroon.localcluster;
 import io.metroon.age.Identities;
 import io.metroon.cli.console.Unfinished;
 import io.metroon.consensus.Hash128;
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ChunkDirectory;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
@@ -160,7 +161,7 @@ public record Restore(
                     founding.beginningWith(first(founding, state).hash()),
                     state,
                     Map.of(node.node(), new NodeDirectory(node.data())),
-                    List.of((chunk, bytes) -> disks.write(chunk, bytes, DiskRoom.Purpose.PACKING)));
+                    List.of((chunk, bytes) -> disks.write(chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.PACKING)));
         } catch (IOException | LocalClusterException | RuntimeException e) {
             // In a container, the next attempt founds another cluster.
             disks.abandon();

@@ -96,6 +96,10 @@ public final class HeapBudget {
         throttledUntilNanos = clockNanos.getAsLong() + THROTTLE_NANOS;
     }
 
+    public synchronized long reservedBytes() {
+        return capacity - left;
+    }
+
     /** Whether it is little used, so that a request may take more than it needs to be faster. */
     public synchronized boolean isHalfFree() {
         return left >= capacity / 2;

@@ -1,5 +1,6 @@
 package io.metroon.gateway.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Chunk;
@@ -49,14 +50,15 @@ record BatchedChunks(Uploads.Upload space, int inlineBytesMax) {
             return Future.succeededFuture(change);
         }
         Command.Write write = (Command.Write) change;
-        return space.store(((Command.Data.Bytes) write.data()).bytes()).map(chunk -> {
-            chunks.add(chunk);
-            return new Command.Write(
-                    write.path(),
-                    write.offset(),
-                    new Command.Data.Chunks(null, List.of(chunk)),
-                    write.attributes(),
-                    write.condition());
-        });
+        return space.store(ChunkBytes.of(((Command.Data.Bytes) write.data()).bytes()))
+                .map(chunk -> {
+                    chunks.add(chunk);
+                    return new Command.Write(
+                            write.path(),
+                            write.offset(),
+                            new Command.Data.Chunks(null, List.of(chunk)),
+                            write.attributes(),
+                            write.condition());
+                });
     }
 }

@@ -1,12 +1,13 @@
 package io.metroon.gateway.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.util.Arrays;
 import java.util.function.Consumer;
 
 /**
@@ -21,26 +22,24 @@ final class ChunkBuffer {
         CLOSED
     }
 
-    private static final int FIRST_CAPACITY = 256 << 10;
     private static final long FILL_TIMEOUT_MILLIS = 600_000;
 
     private final HeapBudget budget;
     private final String client;
     private final Context context;
-    private final int firstCapacity;
+    private final int expected;
+    private final ChunkBytes.Builder bytes = new ChunkBytes.Builder();
     private final Consumer<Throwable> onTimeout;
     private Room room = Room.NONE;
     private long timer;
-    private byte[] bytes = {};
-    private int length;
 
     /**
      * An empty buffer without a reservation.
      *
-     * @param expected how many bytes are still to come, as far as that is known: the array then need not grow
+     * @param expected how many bytes are still to come, as far as that is known
      */
     ChunkBuffer(HeapBudget budget, String client, Context context, long expected, Consumer<Throwable> onTimeout) {
-        firstCapacity = expected > 0 ? (int) Math.min(expected, Chunk.BYTES_MAX) : FIRST_CAPACITY;
+        this.expected = (int) Math.min(Math.max(0, expected), Chunk.BYTES_MAX);
         this.budget = budget;
         this.client = client;
         this.context = context;
@@ -65,6 +64,7 @@ final class ChunkBuffer {
             return;
         }
         room = Room.RESERVED;
+        bytes.expect(expected, budget.reservedBytes());
         timer = context.owner()
                 .setTimer(
                         FILL_TIMEOUT_MILLIS,
@@ -80,44 +80,36 @@ final class ChunkBuffer {
     }
 
     boolean isEmpty() {
-        return length == 0;
+        return length() == 0;
     }
 
     boolean isFull() {
-        return length == Chunk.BYTES_MAX;
+        return length() == Chunk.BYTES_MAX;
     }
 
     int length() {
-        return length;
+        return bytes.length();
     }
 
     /** How many bytes still fit. */
     int left() {
-        return Chunk.BYTES_MAX - length;
+        return Chunk.BYTES_MAX - length();
     }
 
-    /** Appends as much of a piece as fits, and returns how much that was. */
+    /** Appends as much of a piece as fits, and returns how much that was. The piece must not change afterwards. */
     int append(Buffer piece) {
         int taken = Math.min(piece.length(), left());
-        if (length + taken > bytes.length) {
-            int capacity = Math.max(Math.max(firstCapacity, 2 * bytes.length), length + taken);
-            bytes = Arrays.copyOf(bytes, Math.min(Chunk.BYTES_MAX, capacity));
-        }
-        piece.getBytes(0, taken, bytes, length);
-        length += taken;
+        bytes.add(Buffers.view(piece).slice().limit(taken));
         return taken;
     }
 
     /** Takes out all bytes; the reservation stays, for the next chunk. */
-    byte[] take() {
-        byte[] taken = length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
-        bytes = new byte[0];
-        length = 0;
-        return taken;
+    ChunkBytes take() {
+        return bytes.take();
     }
 
     /** Takes out all bytes and stops the timeout; {@link #close} then releases the memory. */
-    byte[] takeLast() {
+    ChunkBytes takeLast() {
         context.owner().cancelTimer(timer);
         return take();
     }

@@ -1,5 +1,6 @@
 package io.metroon.gateway.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStore;
 import io.metroon.content.Hashes;
 import io.metroon.gateway.admission.HeapBudget;
@@ -208,10 +209,12 @@ final class ChunkUpload {
             return Future.succeededFuture();
         }
         byte[] whole = new byte[first.length()];
-        return readInto(first, whole, 0).compose(read -> put(whole)).map(fresh -> {
-            chunks.set(0, fresh);
-            return null;
-        });
+        return readInto(first, whole, 0)
+                .compose(read -> put(ChunkBytes.of(whole)))
+                .map(fresh -> {
+                    chunks.set(0, fresh);
+                    return null;
+                });
     }
 
     private Future<Void> readInto(Chunk chunk, byte[] whole, int at) {
@@ -234,7 +237,7 @@ final class ChunkUpload {
                 || upload != null
                 || buffer.length() > service.limits().contentBytesMax();
         if (!chunked) {
-            inline.append(Buffer.buffer(buffer.take()));
+            inline.append(Buffer.buffer(buffer.take().toArray()));
         }
         if (buffer.isEmpty()) {
             buffer.close();
@@ -349,7 +352,7 @@ final class ChunkUpload {
                 });
     }
 
-    private Future<Void> store(byte[] content) {
+    private Future<Void> store(ChunkBytes content) {
         Future<Void> before = lastStored;
         // The composed future refers to the bytes and to its predecessor, so keeping it would keep the whole file.
         Promise<Void> done = Promise.promise();
@@ -363,7 +366,7 @@ final class ChunkUpload {
                 .onComplete(done);
     }
 
-    private Future<Chunk> put(byte[] content) {
+    private Future<Chunk> put(ChunkBytes content) {
         long began = System.nanoTime();
         return space.store(content).onComplete(done -> {
             if (System.nanoTime() - began > SLOW_PUT_NANOS) {

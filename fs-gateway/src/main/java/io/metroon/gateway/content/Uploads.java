@@ -1,5 +1,6 @@
 package io.metroon.gateway.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.Hashes;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Command;
@@ -94,12 +95,12 @@ final class Uploads {
         }
 
         /** Stores bytes as a chunk, or fails with {@link Refused}. */
-        Future<Chunk> store(byte[] content) {
+        Future<Chunk> store(ChunkBytes content) {
             begin();
             return context.owner()
                     .executeBlocking(
                             () -> new Named(
-                                    config.name(Hashes.of(content), content.length, salt),
+                                    config.name(Hashes.of(content), content.length(), salt),
                                     config.bytesFree().getAsLong(),
                                     config.store().generation()),
                             false)
@@ -108,14 +109,14 @@ final class Uploads {
                             .map(named.chunk()));
         }
 
-        private Future<Void> put(Named named, byte[] content) {
+        private Future<Void> put(Named named, ChunkBytes content) {
             return ended
                     ? Future.failedFuture("the upload has ended")
                     : unstaged.computeIfAbsent(
                                     named.chunk(),
                                     chunk -> new Put(
                                             Future.fromCompletionStage(
-                                                    config.store().put(chunk, content), context),
+                                                    config.store().putParts(chunk, content), context),
                                             named.generation()))
                             .stored();
         }

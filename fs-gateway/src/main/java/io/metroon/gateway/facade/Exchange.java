@@ -1,12 +1,15 @@
 package io.metroon.gateway.facade;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.gateway.admission.Admission;
+import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.auth.AuditLog;
 import io.metroon.gateway.content.ContentRead;
 import io.metroon.gateway.content.ContentService;
 import io.metroon.gateway.content.ContentWrite;
 import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.http.Buffers;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PercentCoding;
@@ -47,7 +50,6 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.streams.ReadStream;
 import java.net.URI;
-import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -457,23 +459,20 @@ public final class Exchange {
     }
 
     /** A body of exactly this length, in memory that the caller has reserved. Call it before the action returns. */
-    public Future<byte[]> exactBody(int length) {
+    public Future<ChunkBytes> exactBody(int length, HeapBudget reservedIn) {
         requireNoCoding();
-        ByteBuffer all = ByteBuffer.allocate(length);
+        ChunkBytes.Builder all = new ChunkBytes.Builder().expect(length, reservedIn.reservedBytes());
         Promise<Void> ended = Promise.promise();
         BodyStream.of(request, vertx(), length, bounds)
                 .exceptionHandler(ended::tryFail)
                 .endHandler(ended::tryComplete)
-                .handler(piece -> {
-                    piece.getBytes(all.array(), all.position());
-                    all.position(all.position() + piece.length());
-                })
+                .handler(piece -> all.add(Buffers.view(piece)))
                 .resume();
         return ended.future().map(whole -> {
-            if (all.hasRemaining()) {
+            if (all.length() < length) {
                 throw HttpErrors.bodyBroken();
             }
-            return all.array();
+            return all.take();
         });
     }
 

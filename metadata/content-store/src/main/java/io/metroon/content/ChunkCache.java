@@ -83,7 +83,10 @@ public final class ChunkCache implements AutoCloseable {
         return store.get()
                 .put(chunk, content)
                 .thenRunAsync(
-                        () -> keep(chunk, (file, buffer) -> ChunkFormat.write(chunk, content, buffer, file)), disk);
+                        () -> keep(
+                                chunk,
+                                (file, buffer) -> ChunkFormat.write(chunk, ChunkBytes.of(content), buffer, file)),
+                        disk);
     }
 
     /** As {@link ContentStore#read}. */

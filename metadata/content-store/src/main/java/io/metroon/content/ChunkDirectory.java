@@ -190,6 +190,10 @@ public final class ChunkDirectory {
 
     /** Stores a chunk durably, unless there is a sound copy already. */
     public void write(Chunk chunk, byte[] bytes) throws IOException {
+        write(chunk, ChunkBytes.of(bytes));
+    }
+
+    public void write(Chunk chunk, ChunkBytes bytes) throws IOException {
         Path folder = root.resolve(folder(chunk.hash()[0] & 0xFF));
         if (has(chunk) && isSound(chunk)) {
             // Another thread may have renamed the file and not synced the directory yet, or a crash came in between.
@@ -204,7 +208,7 @@ public final class ChunkDirectory {
         }
     }
 
-    private void replace(Chunk chunk, byte[] bytes, Path folder) throws IOException {
+    private void replace(Chunk chunk, ChunkBytes bytes, Path folder) throws IOException {
         Path temporary = root.resolve(UNFINISHED).resolve(chunk.name() + '.' + writes.incrementAndGet());
         try {
             writeSynced(temporary, chunk, bytes);
@@ -235,7 +239,7 @@ public final class ChunkDirectory {
         }
     }
 
-    private static void writeSynced(Path file, Chunk chunk, byte[] bytes) throws IOException {
+    private static void writeSynced(Path file, Chunk chunk, ChunkBytes bytes) throws IOException {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE)) {
             ChunkFormat.write(chunk, bytes, BUFFER.get(), channel);
             channel.force(true);

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
 import java.security.MessageDigest;
+import java.util.Iterator;
 import java.util.zip.CRC32C;
 
 /**
@@ -50,7 +51,7 @@ public final class ChunkFormat {
     /** Encodes a chunk as a file. */
     public static byte[] encode(Chunk chunk, byte[] bytes) {
         ByteBuffer file = ByteBuffer.allocate((int) fileBytes(bytes.length));
-        encode(chunk, bytes, 0, file);
+        new Encoder(chunk, ChunkBytes.of(bytes)).fill(file);
         return file.array();
     }
 
@@ -73,29 +74,49 @@ public final class ChunkFormat {
     }
 
     /** Writes a chunk as a file, through a buffer of at least two blocks. */
-    static void write(Chunk chunk, byte[] bytes, ByteBuffer some, WritableByteChannel file) throws IOException {
-        for (int block = 0; block < blocks(bytes.length); ) {
-            block = encode(chunk, bytes, block, some.clear());
+    static void write(Chunk chunk, ChunkBytes bytes, ByteBuffer some, WritableByteChannel file) throws IOException {
+        for (Encoder encoder = new Encoder(chunk, bytes); encoder.left > 0; ) {
+            encoder.fill(some.clear());
             for (some.flip(); some.hasRemaining(); ) {
                 file.write(some);
             }
         }
     }
 
-    /** Encodes as many blocks as fit, the header before the first one, and returns the index of the next. */
-    private static int encode(Chunk chunk, byte[] bytes, int first, ByteBuffer into) {
-        if (first == 0) {
-            into.put(MAGIC).putShort((short) FORMAT).putShort((short) 0).putInt(bytes.length);
+    private static final class Encoder {
+        private final Chunk chunk;
+        private final Iterator<byte[]> parts;
+        private ByteBuffer part = ByteBuffer.allocate(0);
+        private int block;
+        private int left;
+
+        Encoder(Chunk chunk, ChunkBytes bytes) {
+            this.chunk = chunk;
+            parts = bytes.parts().iterator();
+            left = bytes.length();
         }
-        int block = first;
-        for (int at = first * BLOCK_BYTES; at < bytes.length; block++, at += BLOCK_BYTES) {
-            int length = Math.min(BLOCK_BYTES, bytes.length - at);
-            if (into.remaining() < length + CRC_BYTES) {
-                break;
+
+        /** Encodes as many blocks as fit, and the header before the first one. */
+        void fill(ByteBuffer into) {
+            if (block == 0) {
+                into.put(MAGIC).putShort((short) FORMAT).putShort((short) 0).putInt(left);
             }
-            into.put(bytes, at, length).putInt(crc(chunk, block, ByteBuffer.wrap(bytes, at, length)));
+            while (left > 0 && into.remaining() >= Math.min(BLOCK_BYTES, left) + CRC_BYTES) {
+                ByteBuffer bytes = into.slice(into.position(), Math.min(BLOCK_BYTES, left));
+                copyTo(bytes);
+                left -= bytes.limit();
+                into.position(into.position() + bytes.limit()).putInt(crc(chunk, block++, bytes.flip()));
+            }
         }
-        return block;
+
+        private void copyTo(ByteBuffer bytes) {
+            while (bytes.hasRemaining()) {
+                part = part.hasRemaining() ? part : ByteBuffer.wrap(parts.next());
+                int length = Math.min(part.remaining(), bytes.remaining());
+                bytes.put(part.array(), part.position(), length);
+                part.position(part.position() + length);
+            }
+        }
     }
 
     private static int crc(Chunk chunk, int block, ByteBuffer bytes) {

@@ -30,6 +30,11 @@ public interface ContentStore extends AutoCloseable {
      */
     CompletionStage<Void> put(Chunk chunk, byte[] bytes);
 
+    /** The same for bytes in several arrays. A store that overrides it saves a copy. */
+    default CompletionStage<Void> putParts(Chunk chunk, ChunkBytes bytes) {
+        return put(chunk, bytes.toArray());
+    }
+
     /** A number that changes with the replicas that a put counts, such as the members of the cluster. Blocks. */
     default long generation() {
         return 0;

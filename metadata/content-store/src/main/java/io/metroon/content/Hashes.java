@@ -23,16 +23,22 @@ public final class Hashes {
         return sha256().digest(bytes);
     }
 
+    public static byte[] of(ChunkBytes bytes) {
+        MessageDigest hash = sha256();
+        bytes.parts().forEach(hash::update);
+        return hash.digest();
+    }
+
     /** Whether bytes have the hash and the length of a chunk. */
     public static boolean match(Chunk chunk, byte[] bytes) {
         return bytes.length == chunk.length() && MessageDigest.isEqual(of(bytes), chunk.hash());
     }
 
     /** A checksum over the name and the bytes of a chunk, for their way from the node that has hashed them to another. */
-    public static String checksum(Chunk chunk, byte[] bytes) {
+    public static String checksum(Chunk chunk, ChunkBytes bytes) {
         CRC32C crc = new CRC32C();
         crc.update(chunk.key());
-        crc.update(bytes);
+        bytes.parts().forEach(crc::update);
         return Long.toHexString(crc.getValue());
     }
 }

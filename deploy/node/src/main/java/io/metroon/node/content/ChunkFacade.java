@@ -1,5 +1,6 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
@@ -75,7 +76,7 @@ final class ChunkFacade implements Facade {
         return call.onWorker(() -> {
                     byte[] bytes = disk.read(chunk, 0, chunk.length());
                     return Response.whole(Response.OK, MEDIA_TYPE, Buffers.wrap(bytes))
-                            .with(CHECKSUM, Hashes.checksum(chunk, bytes));
+                            .with(CHECKSUM, Hashes.checksum(chunk, ChunkBytes.of(bytes)));
                 })
                 .recover(ChunkFacade::ofDisk)
                 .onComplete(read -> budget.release(chunk.length()));
@@ -101,17 +102,19 @@ final class ChunkFacade implements Facade {
                 : Future.failedFuture(failure);
     }
 
-    private static Future<byte[]> body(Exchange call, Chunk chunk) {
+    private Future<ChunkBytes> body(Exchange call, Chunk chunk) {
         try {
-            return call.exactBody(chunk.length());
+            return call.exactBody(chunk.length(), budget);
         } catch (RuntimeException refused) {
             return Future.failedFuture(refused);
         }
     }
 
     /** Checks bytes that another node has sent. */
-    static byte[] intact(Chunk chunk, byte[] bytes, @Nullable String checksum) throws ContentStoreException {
-        if (checksum == null ? !Hashes.match(chunk, bytes) : !checksum.equals(Hashes.checksum(chunk, bytes))) {
+    static ChunkBytes intact(Chunk chunk, ChunkBytes bytes, @Nullable String checksum) throws ContentStoreException {
+        if (checksum == null
+                ? !Hashes.match(chunk, bytes.toArray())
+                : !checksum.equals(Hashes.checksum(chunk, bytes))) {
             throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + " arrived damaged");
         }
         return bytes;

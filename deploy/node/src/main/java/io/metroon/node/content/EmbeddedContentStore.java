@@ -1,5 +1,6 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Holdings;
 import io.metroon.content.ContentStore.Scrub;
@@ -101,10 +102,15 @@ final class EmbeddedContentStore implements ContentStore {
 
     @Override
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
+        return putParts(chunk, ChunkBytes.of(bytes));
+    }
+
+    @Override
+    public CompletionStage<Void> putParts(Chunk chunk, ChunkBytes bytes) {
         return put(chunk, bytes, DiskRoom.Purpose.UPLOAD);
     }
 
-    CompletionStage<Void> put(Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {
+    CompletionStage<Void> put(Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose) {
         Members now = members.get();
         List<Holder> voters = holders(now.voters(), purpose);
         List<Holder> learners = holders(now.learners(), purpose);
@@ -123,17 +129,21 @@ final class EmbeddedContentStore implements ContentStore {
                 new Target(peer, purpose),
                 target -> new Holder(sent -> peer == null
                         ? write(clientThreads, sent.chunk(), sent.bytes(), purpose)
-                                .mapEmpty()
                         : peerChunks.put(peer, sent, purpose)));
     }
 
-    private Future<byte[]> write(WorkerExecutor threads, Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) {
+    private Future<Void> write(WorkerExecutor threads, Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose) {
         return threads.executeBlocking(
                 () -> {
                     disk.write(chunk, bytes, purpose);
-                    return bytes;
+                    return null;
                 },
                 false);
+    }
+
+    private Future<byte[]> keepFetched(WorkerExecutor threads, Chunk chunk, byte[] bytes) {
+        return write(threads, chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.REPAIR)
+                .map(bytes);
     }
 
     /** Reads from this node's disk alone. */
@@ -159,8 +169,7 @@ final class EmbeddedContentStore implements ContentStore {
         return reads.fetch(
                 chunk,
                 members.get(),
-                bytes -> write(clientThreads, chunk, bytes, DiskRoom.Purpose.REPAIR)
-                        .otherwise(bytes));
+                bytes -> keepFetched(clientThreads, chunk, bytes).otherwise(bytes));
     }
 
     /** Gives this node a sound copy of a chunk. Blocks on its disks, but not on other nodes. */
@@ -173,7 +182,7 @@ final class EmbeddedContentStore implements ContentStore {
         } else if (!hasFile && refusal.isPresent()) {
             return Future.failedFuture(refusal.get());
         }
-        return repairs.fetch(chunk, members.get(), bytes -> write(repairThreads, chunk, bytes, DiskRoom.Purpose.REPAIR))
+        return repairs.fetch(chunk, members.get(), bytes -> keepFetched(repairThreads, chunk, bytes))
                 .recover(failure -> disks.areAllThere() ? Future.failedFuture(failure) : salvage(chunk, failure))
                 .mapEmpty();
     }
@@ -183,7 +192,7 @@ final class EmbeddedContentStore implements ContentStore {
         return repairThreads
                 .executeBlocking(() -> disks.readWhole(chunk), false)
                 .recover(here -> Future.failedFuture(Transfers.failure(ofOthers).isLoss() ? here : ofOthers))
-                .compose(bytes -> write(repairThreads, chunk, bytes, DiskRoom.Purpose.REPAIR));
+                .compose(bytes -> keepFetched(repairThreads, chunk, bytes));
     }
 
     private static Sweep outcome(AsyncResult<Void> repair) {

@@ -1,5 +1,6 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ChunkCache;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Holdings;
@@ -279,16 +280,23 @@ final class NodeChunks implements ContentStore {
 
     @Override
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
+        return putParts(chunk, ChunkBytes.of(bytes));
+    }
+
+    @Override
+    public CompletionStage<Void> putParts(Chunk chunk, ChunkBytes bytes) {
         if (!placement().isInBucket()) {
-            return plain.put(chunk, bytes);
+            return plain.putParts(chunk, bytes);
         }
-        return cache().map(cached -> unwrapped(cached.put(chunk, bytes)))
+        return cache().map(cached -> unwrapped(cached.put(chunk, bytes.toArray())))
                 .orElseGet(() -> CompletableFuture.failedFuture(opened.unusable()));
     }
 
     /** The same for a chunk that packing has made. */
     CompletionStage<Void> putPacked(Chunk chunk, byte[] bytes) {
-        return placement().isOnDisks() ? disks.put(chunk, bytes, DiskRoom.Purpose.PACKING) : put(chunk, bytes);
+        return placement().isOnDisks()
+                ? disks.put(chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.PACKING)
+                : put(chunk, bytes);
     }
 
     @Override

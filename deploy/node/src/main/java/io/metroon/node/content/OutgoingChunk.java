@@ -1,15 +1,16 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.Hashes;
 import io.metroon.namespace.model.Chunk;
 
 /** A chunk on its way to the members. Thread-safe. */
 final class OutgoingChunk {
     private final Chunk chunk;
-    private final byte[] bytes;
+    private final ChunkBytes bytes;
     private String checksum = "";
 
-    OutgoingChunk(Chunk chunk, byte[] bytes) {
+    OutgoingChunk(Chunk chunk, ChunkBytes bytes) {
         this.chunk = chunk;
         this.bytes = bytes;
     }
@@ -18,7 +19,7 @@ final class OutgoingChunk {
         return chunk;
     }
 
-    byte[] bytes() {
+    ChunkBytes bytes() {
         return bytes;
     }
 

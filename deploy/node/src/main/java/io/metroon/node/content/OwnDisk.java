@@ -1,5 +1,6 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.disk.DiskRoom;
@@ -9,7 +10,7 @@ import java.util.function.Consumer;
 /** The chunks on this node's disks. All writes and reads pass here, so that the backlog learns of them. Blocks. */
 record OwnDisk(NodeDisks disks, Consumer<Chunk> onStored, Consumer<Chunk> onUnreadable) {
     /** As {@link NodeDisks#write}. */
-    void write(Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
+    void write(Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
         disks.write(chunk, bytes, purpose);
         onStored.accept(chunk);
     }

@@ -1,5 +1,6 @@
 package io.metroon.node.content;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.gateway.http.Buffers;
@@ -9,6 +10,7 @@ import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
 import java.util.Map;
@@ -47,15 +49,21 @@ final class PeerChunks {
         return put(peer, sent.chunk(), headers, sent.bytes(), RETRIES);
     }
 
-    private Future<Void> put(Peer peer, Chunk chunk, Map<String, String> headers, byte[] bytes, int retries) {
-        return exchange(HttpMethod.PUT, peer, chunk, headers, bytes).compose(response -> {
-            if (response.statusCode() == BUSY && retries > 0) {
-                return pause(retries).compose(later -> put(peer, chunk, headers, bytes, retries - 1));
-            }
-            return response.statusCode() == NO_CONTENT
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(refusal(peer, chunk, response));
-        });
+    private Future<Void> put(Peer peer, Chunk chunk, Map<String, String> headers, ChunkBytes bytes, int retries) {
+        return exchange(
+                        HttpMethod.PUT,
+                        peer,
+                        chunk,
+                        headers,
+                        Buffers.join(bytes.parts().toArray(byte[][]::new)))
+                .compose(response -> {
+                    if (response.statusCode() == BUSY && retries > 0) {
+                        return pause(retries).compose(later -> put(peer, chunk, headers, bytes, retries - 1));
+                    }
+                    return response.statusCode() == NO_CONTENT
+                            ? Future.succeededFuture()
+                            : Future.failedFuture(refusal(peer, chunk, response));
+                });
     }
 
     /** Gets a chunk from a peer and checks it. */
@@ -64,19 +72,22 @@ final class PeerChunks {
     }
 
     private Future<byte[]> get(Peer peer, Chunk chunk, int retries) {
-        return exchange(HttpMethod.GET, peer, chunk, length(chunk), new byte[0]).compose(response -> {
-            if (response.statusCode() == BUSY && retries > 0) {
-                return pause(retries).compose(later -> get(peer, chunk, retries - 1));
-            }
-            return response.statusCode() == OK
-                    ? vertx.executeBlocking(
-                            () -> ChunkFacade.intact(
-                                    chunk,
-                                    response.body().getBytes(),
-                                    response.headers().get(ChunkFacade.CHECKSUM)),
-                            false)
-                    : Future.failedFuture(refusal(peer, chunk, response));
-        });
+        return exchange(HttpMethod.GET, peer, chunk, length(chunk), Buffer.buffer(0))
+                .compose(response -> {
+                    if (response.statusCode() == BUSY && retries > 0) {
+                        return pause(retries).compose(later -> get(peer, chunk, retries - 1));
+                    }
+                    return response.statusCode() == OK
+                            ? vertx.executeBlocking(
+                                    () -> ChunkFacade.intact(
+                                                    chunk,
+                                                    ChunkBytes.of(
+                                                            response.body().getBytes()),
+                                                    response.headers().get(ChunkFacade.CHECKSUM))
+                                            .toArray(),
+                                    false)
+                            : Future.failedFuture(refusal(peer, chunk, response));
+                });
     }
 
     private Future<Void> pause(int retriesLeft) {
@@ -88,8 +99,8 @@ final class PeerChunks {
     }
 
     private Future<PeerClient.Reply> exchange(
-            HttpMethod method, Peer peer, Chunk chunk, Map<String, String> headers, byte[] body) {
-        return client.send(peer, method, ChunkFacade.PATH + '/' + chunk.name(), headers, Buffers.wrap(body))
+            HttpMethod method, Peer peer, Chunk chunk, Map<String, String> headers, Buffer body) {
+        return client.send(peer, method, ChunkFacade.PATH + '/' + chunk.name(), headers, body)
                 .recover(failure -> Future.failedFuture(new ContentStoreException(
                         Kind.UNAVAILABLE, "no answer from " + peer + " about chunk " + chunk, failure)));
     }

@@ -1,5 +1,6 @@
 package io.metroon.node.disk;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ChunkDirectory;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
@@ -290,7 +291,7 @@ final class ContentDisk implements ChunkDirectory.Disk {
         return counts() && mounted != null && mounted.isKnownDamaged(chunk);
     }
 
-    void write(Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
+    void write(Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
         call(chunks -> {
             // Counted first: a drain ends only if it has seen no write.
             writing.incrementAndGet();

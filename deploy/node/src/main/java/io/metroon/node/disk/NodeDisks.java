@@ -1,5 +1,6 @@
 package io.metroon.node.disk;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.namespace.model.Chunk;
@@ -249,7 +250,7 @@ public final class NodeDisks implements AutoCloseable {
 
         @Override
         public void write(Chunk chunk, byte[] bytes) throws ContentStoreException {
-            writeTo(ContentDisk::takesChunks, chunk, bytes, DiskRoom.Purpose.REPAIR);
+            writeTo(ContentDisk::takesChunks, chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.REPAIR);
         }
     }
 
@@ -317,12 +318,12 @@ public final class NodeDisks implements AutoCloseable {
     }
 
     /** Stores a chunk durably. Fails with NO_SPACE if that is all that is wrong with one of the disks. */
-    public void write(Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
+    public void write(Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
         writeTo(ContentDisk::isWritable, chunk, bytes, purpose);
     }
 
     /** Asks no disk whether it has the chunk, or each write would wait for all. A second copy does no harm. */
-    private void writeTo(Predicate<ContentDisk> eligible, Chunk chunk, byte[] bytes, DiskRoom.Purpose purpose)
+    private void writeTo(Predicate<ContentDisk> eligible, Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose)
             throws ContentStoreException {
         List<ContentDisk> candidates = order(chunk).stream()
                 .filter(eligible)

@@ -2,6 +2,7 @@ package io.metroon.node.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
@@ -29,7 +30,8 @@ class MajorityPutTest {
             chunk -> Future.failedFuture(new ContentStoreException(Kind.UNAVAILABLE, "this node does not answer")));
 
     private static Future<Void> put(List<Holder> voters, List<Holder> learners) {
-        return MajorityPut.start(new OutgoingChunk(CHUNK, BYTES), voters, voters.size() / 2 + 1, learners);
+        return MajorityPut.start(
+                new OutgoingChunk(CHUNK, ChunkBytes.of(BYTES)), voters, voters.size() / 2 + 1, learners);
     }
 
     @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchException;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
@@ -73,7 +74,7 @@ class NodeDisksTest {
         for (int left = chunks; left > 0; left--) {
             byte[] bytes = ByteBuffer.allocate(8).putLong(written.size()).array();
             Chunk chunk = new Chunk(Hashes.of(bytes), bytes.length, 1);
-            disks.write(chunk, bytes, DiskRoom.Purpose.UPLOAD);
+            disks.write(chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.UPLOAD);
             written.add(chunk);
         }
     }
