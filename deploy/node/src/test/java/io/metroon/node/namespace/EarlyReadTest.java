@@ -51,23 +51,22 @@ class EarlyReadTest {
             },
             nanos -> {});
 
-    private ThreadedEnvironment threads;
-    private Replica<RevisionedReply> replica;
+    private final ThreadedEnvironment threads =
+            new ThreadedEnvironment(1, vertx, vertx.getOrCreateContext(), (reason, cause) -> {
+                throw new IllegalStateException(reason, cause);
+            });
 
     @TempDir
     Path home;
 
     /** The other members never answer. */
-    private void start(int members) throws Exception {
+    private Replica<RevisionedReply> start(int members) throws Exception {
         new ClusterBootstrap(IntStream.rangeClosed(1, members)
                         .mapToObj(node ->
                                 new NodeConfig.Addresses(node, Address.loopback(node), Address.loopback(10 + node)))
                         .toList())
                 .format(1, home);
-        threads = new ThreadedEnvironment(1, vertx, vertx.getOrCreateContext(), (reason, cause) -> {
-            throw new IllegalStateException(reason, cause);
-        });
-        replica = Replica.open(
+        Replica<RevisionedReply> replica = Replica.open(
                 ReplicaSettings.DEFAULT,
                 1,
                 new RealDisk(home),
@@ -77,11 +76,11 @@ class EarlyReadTest {
                 Observer.NONE,
                 CoreFactory.ENGINES);
         service.serve(replica);
+        return replica;
     }
 
     @AfterEach
     void stop() throws Exception {
-        replica.shutdown().get();
         threads.close();
         callers.close().await();
         vertx.close().await();
@@ -89,7 +88,7 @@ class EarlyReadTest {
 
     @Test
     void thatAnswer_countsOnlyIfItsStateIsFreshEnough() throws Exception {
-        start(1);
+        Replica<RevisionedReply> replica = start(1);
         long revision = create("/first");
         assertThat(stat("/first", new ReadMode.Linearizable()).get().reply()).isInstanceOf(Reply.Stated.class);
         assertThat(stat("/second", new ReadMode.Stale()).get().reply()).isInstanceOf(Refusal.class);
@@ -99,11 +98,12 @@ class EarlyReadTest {
         create("/second");
 
         assertThat(waiting.get().reply()).isInstanceOf(Reply.Stated.class);
+        replica.shutdown().get();
     }
 
     @Test
     void itDoesNotCount_ifDamageIsFoundMeanwhile() throws Exception {
-        start(3);
+        Replica<RevisionedReply> replica = start(3);
         assertThat(stat("/", new ReadMode.Stale())).succeedsWithin(PATIENCE);
         CompletableFuture<CompletableFuture<RevisionedReply>> begun = new CompletableFuture<>();
 
@@ -118,6 +118,7 @@ class EarlyReadTest {
                 .failsWithin(PATIENCE)
                 .withThrowableOfType(ExecutionException.class)
                 .withCauseInstanceOf(ServiceException.class);
+        replica.shutdown().get();
     }
 
     private long create(String path) throws Exception {
