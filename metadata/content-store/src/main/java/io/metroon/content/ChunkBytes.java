@@ -40,7 +40,7 @@ public final class ChunkBytes {
         return parts.get(0);
     }
 
-    /** Collects the pieces of a chunk, of any size. It takes at most a fiftieth more heap than a full chunk. Not thread-safe. */
+    /** Collects the pieces of a chunk, of any size. It keeps at most a fiftieth more heap than a full chunk. Not thread-safe. */
     public static final class Builder {
 
         /** Each array has a header. */
@@ -49,21 +49,24 @@ public final class ChunkBytes {
         /** A young collection copies the small arrays that are alive, so they lengthen its pause. This is enough for one fast upload. */
         private static final long YOUNG_BYTES_MAX = 4L * Chunk.BYTES_MAX;
 
+        /** After so many bytes, a chunk of unknown length is expected to become full. */
+        private static final int LONG_BYTES_MIN = 256 << 10;
+
         private final List<byte[]> parts = new ArrayList<>();
 
-        /** Pieces below this length are joined into arrays of this length. */
-        private int joinedBytes = PART_BYTES_MIN;
-
+        private int expected;
+        private boolean isOneOfMany;
         private ByteBuffer joined = ByteBuffer.allocate(0);
         private int length;
 
         /**
-         * Tells how long the chunk will probably be. If many others are on the heap, it gets one array after all.
+         * Tells how long the chunk will probably be; 0 if that is unknown. If many others are on the heap, its pieces are joined after all.
          *
          * @param reservedBytes for all chunks that are arriving, also this one
          */
         public Builder expect(int bytes, long reservedBytes) {
-            joinedBytes = reservedBytes > YOUNG_BYTES_MAX ? Math.max(PART_BYTES_MIN, bytes) : PART_BYTES_MIN;
+            expected = bytes;
+            isOneOfMany = reservedBytes > YOUNG_BYTES_MAX;
             return this;
         }
 
@@ -78,14 +81,23 @@ public final class ChunkBytes {
                 joined.put(piece);
             } else {
                 endJoined();
-                if (bytes >= joinedBytes && piece.hasArray() && piece.array().length == bytes) {
+                if (bytes >= nextPartBytes()
+                        && piece.hasArray()
+                        && piece.arrayOffset() == 0
+                        && piece.array().length == bytes) {
                     parts.add(piece.array());
                 } else {
-                    joined = ByteBuffer.allocate(Math.max(bytes, Math.min(joinedBytes, Chunk.BYTES_MAX - length)))
+                    joined = ByteBuffer.allocate(Math.max(bytes, nextPartBytes()))
                             .put(piece);
                 }
             }
             length += bytes;
+        }
+
+        /** Shorter pieces are joined into an array of this length. */
+        private int nextPartBytes() {
+            int end = length < Math.max(expected, LONG_BYTES_MIN) ? expected : Chunk.BYTES_MAX;
+            return Math.max(PART_BYTES_MIN, isOneOfMany ? end - length : 0);
         }
 
         private void endJoined() {

@@ -45,16 +45,16 @@ class ChunkBytesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"300000, 1", "400000, 1", "200000, 2"})
-    void besideManyOtherChunks_theExpectedBytesGetOneArray(int expected, int arrays) {
+    @CsvSource({"900000, 1", "1000000, 1", "600000, 2", "0, 10"})
+    void besideManyOtherChunks_longPiecesAreJoinedToo(int expected, int arrays) {
         builder.expect(expected, 10L * Chunk.BYTES_MAX);
-        for (int piece = 0; piece < 10; piece++) {
+        for (int piece = 0; piece < 30; piece++) {
             builder.add(ByteBuffer.allocate(30_000));
         }
         ChunkBytes bytes = builder.take();
 
         assertThat(bytes.parts()).hasSize(arrays);
-        assertThat(bytes.length()).isEqualTo(300_000);
+        assertThat(bytes.length()).isEqualTo(900_000);
     }
 
     @Test

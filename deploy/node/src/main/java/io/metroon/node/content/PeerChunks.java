@@ -50,20 +50,15 @@ final class PeerChunks {
     }
 
     private Future<Void> put(Peer peer, Chunk chunk, Map<String, String> headers, ChunkBytes bytes, int retries) {
-        return exchange(
-                        HttpMethod.PUT,
-                        peer,
-                        chunk,
-                        headers,
-                        Buffers.join(bytes.parts().toArray(byte[][]::new)))
-                .compose(response -> {
-                    if (response.statusCode() == BUSY && retries > 0) {
-                        return pause(retries).compose(later -> put(peer, chunk, headers, bytes, retries - 1));
-                    }
-                    return response.statusCode() == NO_CONTENT
-                            ? Future.succeededFuture()
-                            : Future.failedFuture(refusal(peer, chunk, response));
-                });
+        Buffer body = Buffers.join(bytes.parts().toArray(byte[][]::new));
+        return exchange(HttpMethod.PUT, peer, chunk, headers, body).compose(response -> {
+            if (response.statusCode() == BUSY && retries > 0) {
+                return pause(retries).compose(later -> put(peer, chunk, headers, bytes, retries - 1));
+            }
+            return response.statusCode() == NO_CONTENT
+                    ? Future.succeededFuture()
+                    : Future.failedFuture(refusal(peer, chunk, response));
+        });
     }
 
     /** Gets a chunk from a peer and checks it. */
@@ -78,16 +73,15 @@ final class PeerChunks {
                         return pause(retries).compose(later -> get(peer, chunk, retries - 1));
                     }
                     return response.statusCode() == OK
-                            ? vertx.executeBlocking(
-                                    () -> ChunkFacade.intact(
-                                                    chunk,
-                                                    ChunkBytes.of(
-                                                            response.body().getBytes()),
-                                                    response.headers().get(ChunkFacade.CHECKSUM))
-                                            .toArray(),
-                                    false)
+                            ? vertx.executeBlocking(() -> intact(chunk, response), false)
                             : Future.failedFuture(refusal(peer, chunk, response));
                 });
+    }
+
+    private static byte[] intact(Chunk chunk, PeerClient.Reply response) throws ContentStoreException {
+        ChunkBytes bytes = ChunkBytes.of(response.body().getBytes());
+        return ChunkFacade.intact(chunk, bytes, response.headers().get(ChunkFacade.CHECKSUM))
+                .toArray();
     }
 
     private Future<Void> pause(int retriesLeft) {
