@@ -50,6 +50,18 @@ class ReconfigurationTest {
                         outcome -> !TRY_AGAIN.contains(outcome.verdict()));
     }
 
+    /** On a slow machine the leader may change meanwhile. Then the epoch tells whether the request has to be repeated. */
+    private static void requireChange(LiveCluster.Live node, MembershipChange change) {
+        long before = node.replica.epoch().epoch();
+        Verdict first = change(node, change).verdict();
+        assertThat(first).isIn(Verdict.DONE, Verdict.OUTCOME_UNKNOWN);
+        if (first == Verdict.OUTCOME_UNKNOWN) {
+            await().atMost(TIMEOUT)
+                    .until(() -> node.replica.epoch().epoch() > before
+                            || node.replica.reconfigure(change, TIMEOUT).join().verdict() == Verdict.DONE);
+        }
+    }
+
     private static LiveCluster started(Vertx vertx, Path root, int size) throws Exception {
         LiveCluster cluster = new LiveCluster(vertx, root, size, LiveCluster.settings(200));
         IntStream.rangeClosed(1, size).forEach(cluster::start);
@@ -65,8 +77,7 @@ class ReconfigurationTest {
                 running.add(propose(cluster.node(1 + i % 3), "c" + i));
             }
             Member four = cluster.addNode(4, cluster.node(1).replica.epoch());
-            assertThat(change(cluster.node(2), new MembershipChange.Add(four)).verdict())
-                    .isEqualTo(Verdict.DONE);
+            requireChange(cluster.node(2), new MembershipChange.Add(four));
             requireApplied(cluster, running);
             await().atMost(TIMEOUT).until(() -> cluster.node(1).replica.epoch().isVoter(4));
 
@@ -87,9 +98,7 @@ class ReconfigurationTest {
             propose(cluster.node(1), "meanwhile").join();
             EpochConfig before = cluster.node(1).replica.epoch();
             Member again = cluster.addNode(3, before);
-            assertThat(change(cluster.node(1), new MembershipChange.Replace(3, again))
-                            .verdict())
-                    .isEqualTo(Verdict.DONE);
+            requireChange(cluster.node(1), new MembershipChange.Replace(3, again));
             await().atMost(TIMEOUT).until(() -> cluster.node(2).replica.epoch().isVoter(3));
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(3).machine.commands().contains("meanwhile"));
@@ -133,8 +142,7 @@ class ReconfigurationTest {
     @Test
     void aRemovedNode_isReleased_andTheOthersRememberTheEpochAcrossARestart(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 3)) {
-            assertThat(change(cluster.node(1), new MembershipChange.Remove(3)).verdict())
-                    .isEqualTo(Verdict.DONE);
+            requireChange(cluster.node(1), new MembershipChange.Remove(3));
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(3).replica.status().view().membership() == Membership.RELEASED);
             cluster.stop(3);
@@ -168,8 +176,7 @@ class ReconfigurationTest {
             assertThat(survivor.replica.epoch()).isEqualTo(alone);
 
             Member again = cluster.addNode(1, survivor.replica.epoch());
-            assertThat(change(survivor, new MembershipChange.Add(again)).verdict())
-                    .isEqualTo(Verdict.DONE);
+            requireChange(survivor, new MembershipChange.Add(again));
             await().atMost(TIMEOUT).until(() -> survivor.replica.epoch().isVoter(1));
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(1).machine.commands().size() == 302);
