@@ -4,6 +4,7 @@ import io.metroon.namespace.store.DamagedStoreException;
 import io.metroon.node.bootstrap.Startup;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.node.runtime.SleepingEventLoops;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
@@ -40,6 +41,8 @@ final class NodeVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         starts++;
+        // This event loop will step the core. Vert.x hands its loops out in turn, and has only two on one processor.
+        SleepingEventLoops.reserve(context);
         return vertx.executeBlocking(() -> NodeComponents.open(vertx, config, startup, this::failed))
                 .compose(opened -> {
                     components = opened;

@@ -24,6 +24,7 @@ import io.metroon.replica.Replica;
 import io.metroon.replica.ReplicaStatus;
 import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.log.NodeIdentity;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -158,13 +159,14 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 .map(member -> line(member, asked))
                 .toList();
         return Future.join(lines)
-                .map(all -> status(epoch, lines.stream().map(Future::result).toList()))
-                .toCompletionStage();
+                .toCompletionStage()
+                .thenApplyAsync(
+                        all -> status(epoch, lines.stream().map(Future::result).toList()), readers);
     }
 
     @Override
     public CompletionStage<ClusterStatus> ownStatus() {
-        return own().thenApply(line -> status(epoch(), List.of(line)));
+        return own().thenApplyAsync(line -> status(epoch(), List.of(line)), readers);
     }
 
     private Future<ClusterStatus.Node> line(Member member, long asked) {
@@ -342,6 +344,10 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
     }
 
     private ClusterStatus status(EpochConfig epoch, List<ClusterStatus.Node> lines) {
+        if (Context.isOnEventLoopThread()) {
+            throw new IllegalStateException(
+                    "an event loop must not read the rows of the status: they may be on the disk");
+        }
         Replica<RevisionedReply> serving = replica;
         int leader = serving == null ? 0 : serving.status().view().leader();
         ClusterStatus.Quorums quorums = new ClusterStatus.Quorums(epoch.phase1Quorum(), epoch.phase2Quorum());

@@ -126,7 +126,7 @@ final class NodeExams {
     /** The rest of a sentence that begins with this node; empty if all is well. An exam that takes long is asked for again by its name. */
     private synchronized CompletionStage<String> own(String exam) {
         if (exam.equals(DISKS)) {
-            return disks.prove().thenApply(this::findingOfDisks);
+            return disks.prove().thenApplyAsync(this::findingOfDisks, NodeExams::onNewThread);
         }
         if (!running.containsKey(exam)) {
             if (running.size() >= RUNNING_MAX && !running.values().removeIf(CompletableFuture::isDone)) {
@@ -135,12 +135,15 @@ final class NodeExams {
             running.put(
                     exam,
                     CompletableFuture.supplyAsync(
-                            () -> examineNamespace(exam.startsWith(READ)),
-                            task -> Transfers.threads("exam").newThread(task).start()));
+                            () -> examineNamespace(exam.startsWith(READ)), NodeExams::onNewThread));
         }
         return Objects.requireNonNull(running.get(exam))
                 .copy()
                 .completeOnTimeout(BUSY, BUSY_AFTER_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    private static void onNewThread(Runnable task) {
+        Transfers.threads("exam").newThread(task).start();
     }
 
     /** By the same rule as the status. */
