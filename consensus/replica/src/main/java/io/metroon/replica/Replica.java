@@ -241,6 +241,11 @@ public final class Replica<R> {
         loop.health().damaged(what);
     }
 
+    /** Stops at once for a failure that the replica can't see itself, such as a task that threw. Nothing is sent or answered afterwards. */
+    public void fail(String reason, Throwable cause) {
+        loop.fail(reason, cause);
+    }
+
     /** Whether damage was reported and is not repaired yet. */
     public boolean isDamaged() {
         return loop.health().isDamaged();

@@ -47,6 +47,22 @@ class ReplicaTest {
     }
 
     @Test
+    void aReplicaThatIsToldOfAFailure_takesNoMoreCommands(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000_000))) {
+            LiveCluster.Live node = cluster.start(1);
+            propose(node, "a");
+
+            node.replica.fail("a task threw", new IllegalStateException());
+
+            assertThat(node.replica.propose(new byte[1], TIMEOUT))
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("a task threw");
+            assertThat(node.machine.commands()).containsExactly("a");
+        }
+    }
+
+    @Test
     void anyOfThreeNodes_takesCommands_andAllApplyTheSame(Vertx vertx) throws Exception {
         try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(1_000_000))) {
             IntStream.rangeClosed(1, 3).forEach(cluster::start);

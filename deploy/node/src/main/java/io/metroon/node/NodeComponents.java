@@ -128,6 +128,7 @@ final class NodeComponents {
     private volatile @Nullable StoreMaintenance maintenance;
     private volatile @Nullable Housekeeping housekeeping;
     private long renewal = -1;
+    private Future<?> reloaded = Future.succeededFuture();
     private String earlyDamage = "";
 
     private NodeComponents(Vertx vertx, NodeConfig config, Startup startup, NodeFailure onFailure, DirectoryLock lock)
@@ -285,6 +286,11 @@ final class NodeComponents {
 
     private void fail(NodeFailure onFailure, String reason, Throwable cause) {
         if (failed.compareAndSet(false, true)) {
+            // The process may go on: it waits for its last messages, or the node is embedded.
+            Replica<RevisionedReply> running = replica;
+            if (running != null) {
+                running.fail(reason, cause);
+            }
             onFailure.onFailure(reason, cause);
         }
     }
@@ -462,7 +468,11 @@ final class NodeComponents {
     }
 
     private void renew(NodeCertificates renewed) {
-        vertx.executeBlocking(renewed::reload, false).onSuccess(changed -> {
+        if (!reloaded.isComplete()) {
+            // A disk that hangs would take one worker after the other.
+            return;
+        }
+        reloaded = vertx.executeBlocking(renewed::reload, false).onSuccess(changed -> {
             if (changed) {
                 Future.join(gateway.renew(renewed.forClients()), network.renewCertificates())
                         .onFailure(failure -> LOG.warn("some connections still use the old certificates", failure));

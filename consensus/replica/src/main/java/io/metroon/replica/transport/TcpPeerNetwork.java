@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpPeerNetwork implements PeerNetwork {
     private static final int CONNECT_MILLIS_MAX = 2_000;
-    private static final long SAVE_MILLIS = 5_000;
+    static final long SAVE_MILLIS = 5_000;
 
     /** So many bytes are sent without waiting for the end of the turn. */
     private static final int UNFLUSHED_BYTES_MAX = 256 << 10;
@@ -48,6 +48,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
     private Map<Integer, Member> reached = Map.of();
     private @Nullable Receiver receiver;
     private long saving = -1;
+    private Future<Void> saved = Future.succeededFuture();
     /** Bytes sent since the last flush; on the loop lane. */
     private long unflushedBytes;
 
@@ -158,7 +159,12 @@ public final class TcpPeerNetwork implements PeerNetwork {
 
     private void connect(Receiver listener) {
         receiver = listener;
-        saving = vertx.setPeriodic(SAVE_MILLIS, ignored -> savePositions());
+        saving = vertx.setPeriodic(SAVE_MILLIS, ignored -> {
+            // Otherwise a disk that hangs would take one worker after the other.
+            if (saved.isComplete()) {
+                saved = savePositions();
+            }
+        });
         relink();
     }
 

@@ -11,6 +11,7 @@ import io.metroon.consensus.epoch.StoreId;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.log.NodeIdentity;
 import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.junit5.VertxExtension;
@@ -27,9 +28,11 @@ import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -182,6 +185,35 @@ class TcpPeerNetworkTest {
                         .map(frame -> ByteBuffer.wrap(frame).getInt())
                         .filter(number -> number >= 0))
                 .containsExactlyElementsOf(expected));
+    }
+
+    @Test
+    @Tag("full")
+    void aSaveOfPositionsThatHangs_takesOnlyOneWorker() throws Exception {
+        Vertx twoWorkers = Vertx.vertx(new VertxOptions().setWorkerPoolSize(2));
+        PeerPositions positions = positions(1);
+        TcpPeerNetwork network = new TcpPeerNetwork(
+                twoWorkers,
+                new NodeIdentity(CLUSTER, 1, store(1)),
+                config.member(1).orElseThrow().peerAddress(),
+                config,
+                SECRET,
+                positions);
+        network.listen(new Inbox());
+        try {
+            // A save holds this monitor while it waits for the disk.
+            synchronized (positions) {
+                String answer = network.start()
+                        .compose(started -> twoWorkers.timer(TcpPeerNetwork.SAVE_MILLIS * 11 / 5))
+                        .compose(later -> twoWorkers.executeBlocking(() -> "free", false))
+                        .await(40, TimeUnit.SECONDS);
+
+                assertThat(answer).isEqualTo("free");
+            }
+        } finally {
+            network.close().await();
+            twoWorkers.close().await();
+        }
     }
 
     @Test
