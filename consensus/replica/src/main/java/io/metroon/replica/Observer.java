@@ -57,6 +57,9 @@ public interface Observer {
      */
     default void onQuarantine(String reason) {}
 
+    /** This replica has learned who leads, after it knew another leader or none. On the loop. */
+    default void onLeader(int node) {}
+
     /** Why this replica has had no leader for some seconds; empty when it has one again. On the loop. */
     default void onWaiting(String reason) {}
 

@@ -403,6 +403,7 @@ final class ReplicaLoop<R> {
         // Before anybody hears of the leader: who then asks for the status must see it.
         view = core.view();
         if (leader != 0) {
+            observer.onLeader(leader);
             health.leaderKnown();
             post(() -> {
                 proposals.leaderKnown();

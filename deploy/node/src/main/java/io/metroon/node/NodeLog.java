@@ -2,19 +2,20 @@ package io.metroon.node;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
-import ch.qos.logback.classic.encoder.PatternLayoutEncoder;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.Configurator;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.rolling.FixedWindowRollingPolicy;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeBasedTriggeringPolicy;
 import ch.qos.logback.core.spi.ContextAwareBase;
-import ch.qos.logback.core.util.Duration;
 import ch.qos.logback.core.util.FileSize;
 import io.metroon.node.config.NodeDirectory;
 import java.nio.file.Path;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,9 +30,36 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
     private static final String ON = "metroon.node.logs";
     private static final String FILE = "metroon.node.log";
     private static final String AUDIT = "metroon.audit";
+    private static final String AUDIT_LOGGER = "io.metroon.audit";
     private static final String PATTERN = "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}: %msg%n%ex";
     private static final long FILE_BYTES_MAX = 8 << 20;
     private static final int OLD_FILES = 2;
+    private static final int WAITING_CHARS_MAX = 1 << 20;
+    private static final Duration FLUSH_MAX = Duration.ofSeconds(2);
+
+    private static final class Messages extends QueuedAppender {
+        private final PatternLayout layout = new PatternLayout();
+        private final ch.qos.logback.classic.Logger own;
+
+        Messages(LoggerContext log, OutputStreamAppender<String> out) {
+            super(log, "metroon-messages", out, WAITING_CHARS_MAX);
+            own = log.getLogger(NodeLog.class);
+            layout.setContext(log);
+            layout.setPattern(PATTERN);
+            layout.start();
+        }
+
+        @Override
+        String format(ILoggingEvent event) {
+            return layout.doLayout(event);
+        }
+
+        @Override
+        boolean reportDropped(long messages) {
+            String text = "messages missing in this log, since its output was too slow: " + messages;
+            return write(format(new LoggingEvent(own.getName(), own, Level.WARN, text, null, null)));
+        }
+    }
 
     /** Turns it on for this process. Call it before the first logger is created. */
     static void turnOn() {
@@ -60,23 +88,35 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
 
     /** Writes everything from INFO on to a file, or to standard output. */
     static void write(LoggerContext log, @Nullable String file) {
-        OutputStreamAppender<ILoggingEvent> out = file == null ? new ConsoleAppender<>() : rolling(log, file);
-        PatternLayoutEncoder lines = new PatternLayoutEncoder();
-        lines.setContext(log);
-        lines.setPattern(PATTERN);
-        lines.start();
-        out.setContext(log);
-        out.setEncoder(lines);
+        Messages out = new Messages(log, file == null ? new ConsoleAppender<>() : rolling(log, file));
         out.start();
         ch.qos.logback.classic.Logger root = log.getLogger(Logger.ROOT_LOGGER_NAME);
         root.setLevel(Level.INFO);
         root.addAppender(out);
     }
 
-    private static RollingFileAppender<ILoggingEvent> rolling(LoggerContext log, String file) {
-        RollingFileAppender<ILoggingEvent> out = new RollingFileAppender<>();
-        roll(out, log, file, FILE_BYTES_MAX, OLD_FILES);
-        return out;
+    /** Gives the waiting messages two seconds to be written. Call it before the process ends. */
+    static void flush() {
+        flush(LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME), FLUSH_MAX);
+    }
+
+    static void flush(Logger logger, Duration timeout) {
+        if (logger instanceof ch.qos.logback.classic.Logger ofLogback) {
+            ofLogback.iteratorForAppenders().forEachRemaining(appender -> {
+                if (appender instanceof QueuedAppender queued) {
+                    queued.flush(timeout);
+                }
+            });
+        }
+    }
+
+    /** The same for the audit log. */
+    static void flushAudit() {
+        flush(LoggerFactory.getLogger(AUDIT_LOGGER), FLUSH_MAX);
+    }
+
+    static RollingFileAppender<String> rolling(LoggerContext log, String file) {
+        return roll(new RollingFileAppender<>(), log, file, FILE_BYTES_MAX, OLD_FILES);
     }
 
     /**
@@ -85,7 +125,9 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
      * @param bytesMax when it is full; checked each second
      * @param oldFiles so many older ones are kept
      */
-    static <E> void roll(RollingFileAppender<E> out, LoggerContext log, String file, long bytesMax, int oldFiles) {
+    static <E> RollingFileAppender<E> roll(
+            RollingFileAppender<E> out, LoggerContext log, String file, long bytesMax, int oldFiles) {
+        out.setContext(log);
         out.setFile(file);
         FixedWindowRollingPolicy names = new FixedWindowRollingPolicy();
         names.setContext(log);
@@ -98,9 +140,10 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
         SizeBasedTriggeringPolicy<E> size = new SizeBasedTriggeringPolicy<>();
         size.setContext(log);
         size.setMaxFileSize(new FileSize(bytesMax));
-        size.setCheckIncrement(Duration.buildBySeconds(1));
+        size.setCheckIncrement(ch.qos.logback.core.util.Duration.buildBySeconds(1));
         size.start();
         out.setTriggeringPolicy(size);
+        return out;
     }
 
     /** Writes the audit log to the node's directory, unless this process has its own configuration of Logback. */
@@ -115,7 +158,7 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
     static void audit(LoggerContext log, Path directory) {
         AuditAppender out = new AuditAppender(log, new NodeDirectory(directory).auditLog());
         out.start();
-        ch.qos.logback.classic.Logger audit = log.getLogger("io.metroon.audit");
+        ch.qos.logback.classic.Logger audit = log.getLogger(AUDIT_LOGGER);
         audit.setLevel(Level.TRACE);
         audit.setAdditive(false);
         audit.addAppender(out);

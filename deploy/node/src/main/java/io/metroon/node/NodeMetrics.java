@@ -56,6 +56,7 @@ final class NodeMetrics implements Observer {
     private final Counter applied;
     private final Counter repetitions;
     private final Counter differences;
+    private final Counter leaderChanges;
     private final Counter messages;
     private final Counter bytes;
     private final LongAdder appliedBytes = new LongAdder();
@@ -81,6 +82,9 @@ final class NodeMetrics implements Observer {
                 .register(registry);
         repetitions = Counter.builder("metroon.applied.repetitions")
                 .description("log entries skipped because their command had already taken effect")
+                .register(registry);
+        leaderChanges = Counter.builder("metroon.leader.changes")
+                .description("times that this node has learned of a leader, after it knew another or none")
                 .register(registry);
         messages = Counter.builder("metroon.peer.sent.messages")
                 .description("messages sent to other nodes")
@@ -458,6 +462,12 @@ final class NodeMetrics implements Observer {
     @Override
     public void onQuarantine(String reason) {
         LOG.error("this node answers no requests: {}", reason);
+    }
+
+    @Override
+    public void onLeader(int node) {
+        leaderChanges.increment();
+        LOG.info("the leader is node {}", node);
     }
 
     @Override

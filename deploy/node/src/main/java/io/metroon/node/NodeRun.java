@@ -28,6 +28,7 @@ public final class NodeRun {
     private final boolean moved;
     private final Logger log = LoggerFactory.getLogger(NodeRun.class);
     private volatile List<String> hosts = List.of();
+    private volatile int exitCode = NodeExit.STOPPED;
 
     /** Reads the settings. */
     @FunctionalInterface
@@ -96,6 +97,8 @@ public final class NodeRun {
             return NodeExit.of(e, hosts, NodeExit.REFUSED);
         } catch (InterruptedException e) {
             log.error("the node's main thread was interrupted");
+        } finally {
+            NodeLog.flush();
         }
         return NodeExit.REFUSED;
     }
@@ -111,11 +114,21 @@ public final class NodeRun {
         } catch (InterruptedException e) {
             log.warn("interrupted while closing; the next start recovers");
         }
-        Runtime.getRuntime().halt(NodeExit.STOPPED);
+        NodeLog.flushAudit();
+        halt();
     }
 
     // Not System.exit: a clean close would write a state that can't be trusted, or to a failed disk.
     private void fail(String reason, Throwable cause) {
-        Runtime.getRuntime().halt(NodeExit.of(cause, hosts, NodeExit.FAILED));
+        exitCode = NodeExit.of(cause, hosts, NodeExit.FAILED);
+        halt();
+    }
+
+    private void halt() {
+        try {
+            NodeLog.flush();
+        } finally {
+            Runtime.getRuntime().halt(exitCode);
+        }
     }
 }

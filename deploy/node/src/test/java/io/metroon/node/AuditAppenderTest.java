@@ -11,6 +11,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
@@ -49,7 +50,7 @@ class AuditAppenderTest {
         assertThat(file).doesNotExist();
         audit.trace("{}", "{\"path\":\"/ä\"}");
         audit.trace("{}", "{\"path\":\"/b\"}");
-        await().untilAsserted(() -> assertThat(file).exists().content().endsWith("b\"}\n"));
+        NodeLog.flush(audit, Duration.ofMinutes(1));
         assertThat(file).content().isEqualTo("{\"path\":\"/ä\"}\n{\"path\":\"/b\"}\n");
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");

@@ -66,6 +66,13 @@ final class TestCluster implements AutoCloseable {
         return start(nodes, "paxos");
     }
 
+    /** Starts a new cluster whose JVMs have a further option. */
+    static TestCluster startWith(int nodes, String option) {
+        TestCluster cluster = in(temporaryDirectory(), nodes);
+        cluster.nodeOptions += " " + option;
+        return started(cluster);
+    }
+
     /** Starts a new cluster with an engine. */
     static TestCluster start(int nodes, String engine) {
         return started(new TestCluster(temporaryDirectory(), nodes, Ports.freeBlock(nodes + SPARE_PORTS), engine));
