@@ -433,7 +433,7 @@ final class ReplicaLoop<R> {
     /** On the apply lane. */
     private void prepare(Entry entry) {
         try {
-            if (!health.isRebuilding()) {
+            if (!hasFailed() && !health.isRebuilding()) {
                 applier.prepare(entry);
             }
         } catch (RuntimeException | InternalError e) {
@@ -446,7 +446,9 @@ final class ReplicaLoop<R> {
     /** On the apply lane. */
     private void apply(Effect.Commit commit) {
         List<Entry> entries = commit.entries();
-        if (!entries.isEmpty() && health.defers(entries.get(entries.size() - 1).slot())) {
+        if (hasFailed()
+                || (!entries.isEmpty()
+                        && health.defers(entries.get(entries.size() - 1).slot()))) {
             return;
         }
         try {

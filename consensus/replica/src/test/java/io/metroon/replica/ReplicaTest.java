@@ -47,18 +47,28 @@ class ReplicaTest {
     }
 
     @Test
-    void aReplicaThatIsToldOfAFailure_takesNoMoreCommands(Vertx vertx) throws Exception {
+    void aReplicaThatIsToldOfAFailure_takesAndAppliesNoMoreCommands(Vertx vertx) throws Exception {
         try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000_000))) {
             LiveCluster.Live node = cluster.start(1);
             propose(node, "a");
 
-            node.replica.fail("a task threw", new IllegalStateException());
+            synchronized (node.machine) {
+                for (String command : List.of("applying", "waiting")) {
+                    long before = node.replica.status().view().lastSlot();
+                    CompletableFuture<?> unused =
+                            node.replica.propose(command.getBytes(StandardCharsets.UTF_8), TIMEOUT);
+                    await().atMost(TIMEOUT)
+                            .until(() -> node.replica.status().view().chosenUpTo() > before);
+                }
+                node.replica.fail("a task threw", new IllegalStateException());
+            }
 
             assertThat(node.replica.propose(new byte[1], TIMEOUT))
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withMessageContaining("a task threw");
-            assertThat(node.machine.commands()).containsExactly("a");
+            cluster.stop(1);
+            assertThat(node.machine.commands()).startsWith("a").doesNotContain("waiting");
         }
     }
 
