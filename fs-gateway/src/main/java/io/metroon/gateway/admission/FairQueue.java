@@ -200,6 +200,9 @@ public final class FairQueue {
         }
 
         private Future<Void> enter(String name, boolean limited) {
+            if (state == State.OVER) {
+                return Future.failedFuture(HttpErrors.unavailable("the client has left"));
+            }
             Client mine = clients.computeIfAbsent(name, Client::new);
             client = mine;
             beganAlone = !limited;

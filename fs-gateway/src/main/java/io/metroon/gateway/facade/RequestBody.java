@@ -73,6 +73,16 @@ public final class RequestBody {
         request.resume();
     }
 
+    /**
+     * Reads on from the socket of a paused body if {@link #pausedBytes} covers all of that. Only a read shows that a client has left: its request
+     * would otherwise be served for nobody, before all retries.
+     */
+    public static void watchForClose(HttpServerRequest request) {
+        if (pausedBytes(request) < UNRESERVED_BYTES_MAX) {
+            readSocket(request, true);
+        }
+    }
+
     /** Starts or stops reading from the socket. HTTP/2 shares it between requests, and has windows instead. */
     private static void readSocket(HttpServerRequest request, boolean reads) {
         if (request.version() != HttpVersion.HTTP_2 && request.connection() instanceof ConnectionBase connection) {

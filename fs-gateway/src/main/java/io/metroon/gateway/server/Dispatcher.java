@@ -198,6 +198,8 @@ public final class Dispatcher {
                             Future<Void> turn = enqueue(ticket, resource, exchange);
                             if (!turn.isComplete() && resource.access() != Access.PEER) {
                                 permit.memory().holdMore(RequestBody.pausedBytes(request));
+                                // In a task of its own, since later() may still have to pause the body.
+                                context.runOnContext(paused -> RequestBody.watchForClose(request));
                             }
                             return turn;
                         })

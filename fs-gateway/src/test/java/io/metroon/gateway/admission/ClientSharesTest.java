@@ -106,6 +106,29 @@ final class ClientSharesTest {
     }
 
     @Test
+    void aQueuedRequestWithAShortBody_isDropped_whenItsClientLeaves(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 100, Duration.ofSeconds(20), new Shares(50, 1, 1, 1, 1))) {
+            assertThat(ask(metroon, "/v1", OTHER).hear().status()).isEqualTo(200);
+            CountDownLatch release = new CountDownLatch(1);
+            metroon.service.stall(release);
+            // The queue advances by one stalled request a second.
+            List<RawConnection> ahead = ask(40, metroon, "/v1/fs", "Prefer: wait=60\n");
+            await().until(() -> metroon.service.queriesSeen() >= 2);
+
+            try (RawConnection leaving = metroon.connect()) {
+                leaving.say("PUT /v1/content/late HTTP/1.1\nHost: localhost\nContent-Length: 1\n\nx")
+                        .finish();
+
+                assertThat(leaving.isClosedByPeer()).isTrue();
+            } finally {
+                release.countDown();
+            }
+            ahead.forEach(raw -> assertThat(raw.hear().status()).isEqualTo(200));
+            assertThat(metroon.send("GET", "/v1/fs/late").status()).isEqualTo(404);
+        }
+    }
+
+    @Test
     void readsThatWaitForARevision_dontBlockOthers_andHaveTheirOwnLimit(Vertx vertx) {
         try (RunningGateway metroon = gateway(vertx, 100, Duration.ofSeconds(20), new Shares(50, 8, 3, 2, 1))) {
             metroon.service.waitForFutureRevisions();

@@ -79,6 +79,17 @@ final class FairQueueTest {
     }
 
     @Test
+    void aRequestWhoseClientLeftDuringItsLogin_isNotServed() {
+        Future<Void> turn = atOnce(() -> {
+            FairQueue.Ticket ticket = queue.ticket(false);
+            ticket.end();
+            return ticket.enqueue("gone");
+        });
+
+        assertThat(turn.failed()).isTrue();
+    }
+
+    @Test
     void aClientAlone_needsNoTimer() {
         List<Boolean> later = atOnce(() -> {
             send("greedy", 5);
