@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Isolated
 class HeartbeatsTest {
     private static final String LEADER_CHANGES = "metroon_leader_changes_total ";
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int FLOOD_CONNECTIONS = 32;
 
     /** Twice the longest time for which a follower waits. */
@@ -60,8 +60,8 @@ class HeartbeatsTest {
             assertThat(leaderChanges(cluster, follower)).isEqualTo(before);
 
             cluster.pause(leader);
-            await().atMost(PATIENCE).until(() -> leaderChanges(cluster, follower) > before);
-            await().atMost(PATIENCE)
+            await().atMost(TIMEOUT).until(() -> leaderChanges(cluster, follower) > before);
+            await().atMost(TIMEOUT)
                     .untilAsserted(() -> assertThat(Files.readString(
                                     cluster.nodeDirectory(follower).resolve("node.log")))
                             .containsPattern("the leader is node [^" + leader + "]"));
@@ -86,13 +86,13 @@ class HeartbeatsTest {
                 cluster.kill(leader);
 
                 await("a write")
-                        .atMost(PATIENCE)
+                        .atMost(TIMEOUT)
                         .ignoreExceptionsInstanceOf(IOException.class)
                         .until(() -> cluster.http()
                                         .send("PUT", cluster.url(follower) + "/v1/fs/" + UUID.randomUUID())
                                         .status()
                                 == 201);
-                assertTimeoutPreemptively(PATIENCE, () -> cluster.stop(follower));
+                assertTimeoutPreemptively(TIMEOUT, () -> cluster.stop(follower));
             }
         }
     }
