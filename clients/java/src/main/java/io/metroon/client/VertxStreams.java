@@ -23,6 +23,7 @@ import io.vertx.core.internal.buffer.BufferInternal;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -38,6 +39,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.KeyManager;
 
 /** The uploads, downloads and watches of a {@link SocketTransport}, with the Vert.x client on one event loop. Thread-safe. */
@@ -191,7 +193,9 @@ final class VertxStreams {
         });
     }
 
-    private static Future<HttpReply> whole(HttpClientResponse response) {
+    private static Future<HttpReply> whole(HttpClientResponse response, Duration idle) {
+        // Vert.x cancels the timer when the head arrives.
+        response.request().idleTimeout(Transport.millis(idle));
         Buffer body = Buffer.buffer();
         Promise<HttpReply> reply = Promise.promise();
         response.exceptionHandler(reply::tryFail)
@@ -250,7 +254,7 @@ final class VertxStreams {
                 .onSuccess(request -> request.send()
                         .compose(response -> response.statusCode() == 200 || response.statusCode() == 206
                                 ? drain(response, pause, sink)
-                                : whole(response))
+                                : whole(response, firstByte))
                         .onFailure(lost -> reply.completeExceptionally(
                                 lost instanceof UncheckedIOException ? lost : failure(true, endpoint, lost)))
                         .onSuccess(reply::complete));
@@ -271,19 +275,38 @@ final class VertxStreams {
         http.request(options(endpoint, call, idle))
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
                 .onSuccess(request -> {
+                    request.exceptionHandler(lost -> {}); // The reply reports it; Vert.x would log it again.
+                    AtomicBoolean begun = new AtomicBoolean();
+                    AtomicBoolean ended = new AtomicBoolean();
                     request.response()
-                            .compose(VertxStreams::whole)
+                            .compose(response -> whole(response, idle))
+                            .onComplete(answer -> {
+                                // Otherwise the connection may already serve another request.
+                                if (begun.get() && (answer.failed() || !ended.get())) {
+                                    disconnect(request);
+                                }
+                            })
                             .onFailure(lost -> reply.completeExceptionally(failure(true, endpoint, lost)))
                             .onSuccess(reply::complete);
                     request.setChunked(true);
-                    Pending.whenDone(
-                            ContentUpload.send(source, reader, piece -> put(request, piece, idle)), (sent, broken) -> {
-                                if (broken != null) {
-                                    brokenOff(request, endpoint, Pending.cause(broken), reply);
-                                }
-                            });
+                    CompletableFuture<Void> sending = ContentUpload.send(source, reader, piece -> {
+                        ended.set(piece.length == 0);
+                        begun.set(true);
+                        return put(request, piece, idle);
+                    });
+                    Pending.whenDone(sending, (sent, broken) -> {
+                        if (broken != null) {
+                            brokenOff(request, endpoint, Pending.cause(broken), reply);
+                        }
+                    });
                 });
         return reply;
+    }
+
+    /** Closes the socket at once, which fails a pending write. Vert.x would first wait for that write, for ever if the node doesn't read. */
+    private static void disconnect(HttpClientRequest request) {
+        var unused =
+                ((ConnectionBase) request.connection()).channelHandlerContext().close();
     }
 
     private static CompletableFuture<Void> put(HttpClientRequest request, byte[] piece, Duration idle) {
