@@ -5,8 +5,10 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 
 /** Sends the bytes of a source as fast as the server accepts them, with one piece in memory at a time. */
@@ -31,25 +33,39 @@ final class ContentUpload {
      */
     static CompletableFuture<Void> send(
             ContentSource source, Executor reader, Function<byte[], CompletableFuture<Void>> out) {
-        return CompletableFuture.supplyAsync(() -> open(source), reader)
-                .thenCompose(bytes -> new ContentUpload(bytes, reader, out).start());
+        return fromSource(source::open, reader).thenCompose(bytes -> new ContentUpload(bytes, reader, out).start());
     }
 
-    private static InputStream open(ContentSource source) {
+    /** Opens or reads a source on the executor. Any failure becomes an {@link UncheckedIOException}, so that it isn't blamed on the network. */
+    static <T> CompletableFuture<T> fromSource(Callable<T> step, Executor reader) {
         try {
-            return source.open();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            return CompletableFuture.supplyAsync(
+                    () -> {
+                        try {
+                            return step.call();
+                        } catch (Exception | Error failed) {
+                            throw local(failed);
+                        }
+                    },
+                    reader);
+        } catch (RejectedExecutionException rejected) {
+            return CompletableFuture.failedFuture(local(rejected));
         }
+    }
+
+    private static UncheckedIOException local(Throwable failure) {
+        return failure instanceof UncheckedIOException known
+                ? known
+                : new UncheckedIOException(failure instanceof IOException checked ? checked : new IOException(failure));
     }
 
     private CompletableFuture<Void> start() {
         next();
-        return sent.whenComplete((done, failure) -> close());
+        return sent.whenComplete((done, failure) -> close(bytes));
     }
 
     private void next() {
-        CompletableFuture<byte[]> piece = CompletableFuture.supplyAsync(this::read, reader);
+        CompletableFuture<byte[]> piece = fromSource(this::read, reader);
         Pending.whenDone(
                 piece.thenCompose(bytesRead -> out.apply(bytesRead).thenApply(gone -> bytesRead.length == 0)),
                 (ended, failure) -> {
@@ -63,21 +79,17 @@ final class ContentUpload {
                 });
     }
 
-    private byte[] read() {
-        try {
-            // readNBytes(int) would read 8 KiB at a time, and copy them again.
-            byte[] piece = new byte[PIECE_BYTES];
-            int count = bytes.readNBytes(piece, 0, piece.length);
-            return count == piece.length ? piece : Arrays.copyOf(piece, count);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+    private byte[] read() throws IOException {
+        // readNBytes(int) would read 8 KiB at a time, and copy them again.
+        byte[] piece = new byte[PIECE_BYTES];
+        int count = bytes.readNBytes(piece, 0, piece.length);
+        return count == piece.length ? piece : Arrays.copyOf(piece, count);
     }
 
-    private void close() {
+    static void close(InputStream bytes) {
         try {
             bytes.close();
-        } catch (IOException e) {
+        } catch (IOException | RuntimeException e) {
             // Everything that is needed was read.
         }
     }

@@ -4,7 +4,6 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
-import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ProxySelector;
 import java.net.URI;
@@ -21,6 +20,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -152,35 +152,43 @@ final class SocketTransport implements Transport {
         if (!quickStart) {
             return streams().upload(endpoint, call, idle, source, reader);
         }
-        return CompletableFuture.supplyAsync(() -> open(source), reader).thenCompose(content -> {
-            byte[] first = read(content);
+        return ContentUpload.fromSource(() -> begin(source), reader).thenCompose(begun -> {
+            byte[] first = begun.first();
             if (first.length < Connection.PIECE_BYTES) {
                 return send(
                         endpoint, new HttpCall(call.method(), call.target(), call.headers(), first, call.key()), idle);
             }
-            ContentSource all = () -> new SequenceInputStream(new ByteArrayInputStream(first), content);
-            return streams().upload(endpoint, call, idle, all, reader);
+            // The upload closes what it opens, but may end before that.
+            AtomicBoolean opened = new AtomicBoolean();
+            ContentSource all = () -> {
+                if (opened.getAndSet(true)) {
+                    throw new IOException("the upload has ended");
+                }
+                return new SequenceInputStream(new ByteArrayInputStream(first), begun.rest());
+            };
+            return streams().upload(endpoint, call, idle, all, reader).whenComplete((reply, failure) -> {
+                if (!opened.getAndSet(true)) {
+                    ContentUpload.close(begun.rest());
+                }
+            });
         });
     }
 
-    private static InputStream open(ContentSource source) {
-        try {
-            return source.open();
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
-    }
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Begun(byte[] first, InputStream rest) {}
 
-    /** Reads the first piece. Closes the stream if that was all. */
-    private static byte[] read(InputStream content) {
+    /** Reads the first piece. Closes the stream if that was all, or if it fails. */
+    private static Begun begin(ContentSource source) throws IOException {
+        InputStream content = source.open();
+        boolean more = false;
         try {
             byte[] first = content.readNBytes(Connection.PIECE_BYTES);
-            if (first.length < Connection.PIECE_BYTES) {
-                content.close();
+            more = first.length == Connection.PIECE_BYTES;
+            return new Begun(first, content);
+        } finally {
+            if (!more) {
+                ContentUpload.close(content);
             }
-            return first;
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
         }
     }
 

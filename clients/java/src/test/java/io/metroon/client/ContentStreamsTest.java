@@ -5,13 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.client.loopback.Fault;
 import io.metroon.client.loopback.LoopbackCluster;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterEach;
@@ -19,6 +25,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reading and writing content with streams, and to local files. */
 class ContentStreamsTest {
@@ -157,5 +166,77 @@ class ContentStreamsTest {
         assertThat(file).hasContent("new");
         assertThat(temporary).isDirectoryContaining(file::equals).isDirectoryNotContaining("glob:**.part");
         assertThat(fs.upload(file, "/copy").size()).isEqualTo(3);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aSourceThatThrowsAnUncheckedException_failsTheUpload_andIsClosed(boolean quick) {
+        RuntimeException bug = new IllegalStateException("bug");
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        ContentSource unreadable = () -> new ByteArrayInputStream(LARGE) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                throw bug;
+            }
+
+            @Override
+            public void close() {
+                closed.complete(null);
+            }
+        };
+
+        requireLocalFailure(
+                quick,
+                Runnable::run,
+                () -> {
+                    throw bug;
+                },
+                bug);
+        requireLocalFailure(quick, Runnable::run, unreadable, bug);
+        assertThat(closed).isDone();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true,0", "true,1", "false,0", "false,1", "false,2"})
+    void anExecutorThatRejectsATask_failsTheUpload_andLeavesNoSourceOpen(boolean quick, int accepted) {
+        RuntimeException full = new RejectedExecutionException("full");
+        AtomicInteger tasks = new AtomicInteger();
+        Executor executor = task -> {
+            if (tasks.getAndIncrement() == accepted) {
+                throw full;
+            }
+            task.run();
+        };
+        AtomicInteger open = new AtomicInteger();
+        ContentSource source = () -> {
+            open.incrementAndGet();
+            return new ByteArrayInputStream(LARGE) {
+                @Override
+                public void close() {
+                    open.decrementAndGet();
+                }
+            };
+        };
+
+        requireLocalFailure(quick, executor, source, full);
+        assertThat(open).hasValue(0);
+    }
+
+    private void requireLocalFailure(boolean quick, Executor executor, ContentSource source, Throwable cause) {
+        try (MetroonClient own = MetroonClient.builder()
+                .endpoints(cluster.endpoints())
+                .discovery(false)
+                .quickStart(quick)
+                .executor(executor)
+                .build()) {
+            assertThat(own.putContent("/f", source))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableThat()
+                    .havingCause()
+                    .isInstanceOf(UncheckedIOException.class)
+                    .havingRootCause()
+                    .isSameAs(cause);
+        }
+        assertThat(fs.exists("/f")).isFalse();
     }
 }
