@@ -7,6 +7,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -89,7 +90,24 @@ final class EventDelivery implements Flow.Subscription {
             }
             running = true;
         }
-        executor.execute(this::deliver);
+        try {
+            executor.execute(this::deliver);
+        } catch (RejectedExecutionException rejected) {
+            abort(rejected);
+        }
+    }
+
+    /** Ends the subscription on this thread, since the executor offers none. It fails if events are lost. */
+    private void abort(RejectedExecutionException rejected) {
+        Throwable cause;
+        synchronized (this) {
+            if (cancelled) {
+                return;
+            }
+            cause = events.isEmpty() ? failure : rejected;
+        }
+        cancel();
+        finish(cause);
     }
 
     private boolean isDue() {
@@ -128,7 +146,7 @@ final class EventDelivery implements Flow.Subscription {
         }
         lastTaken().ifPresent(empty -> empty.complete(null));
         if (next == null) {
-            finish();
+            finish(failure);
         }
         return next != null;
     }
@@ -137,8 +155,7 @@ final class EventDelivery implements Flow.Subscription {
         return events.isEmpty() ? Optional.of(taken) : Optional.empty();
     }
 
-    private void finish() {
-        Throwable cause = failure;
+    private void finish(@Nullable Throwable cause) {
         if (cause == null) {
             subscriber.onComplete();
         } else {

@@ -124,7 +124,12 @@ final class Watching {
             return;
         }
         if (events.begun) {
-            broken.run();
+            try {
+                broken.run();
+            } catch (RuntimeException | Error thrown) {
+                end(thrown);
+                return;
+            }
         }
         failures = events.begun ? 0 : failures + 1;
         connection.discovery().trouble();

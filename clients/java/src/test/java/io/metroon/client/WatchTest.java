@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Flow;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -192,5 +193,36 @@ class WatchTest {
         assertThatExceptionOfType(UncheckedIOException.class)
                 .isThrownBy(() ->
                         new EventStream().read("event: change\ndata: <html>\n\n".getBytes(StandardCharsets.UTF_8)));
+    }
+
+    @Test
+    void anExecutorThatRejectsAnEvent_failsTheWatch() {
+        cluster.stream(event("progress", 5));
+        RuntimeException full = new RejectedExecutionException("full");
+
+        requireFailure(
+                client.operations.watch(MetroonPath.ROOT, 3, task -> {
+                    throw full;
+                }),
+                full);
+    }
+
+    @Test
+    void aCallbackForBrokenStreamsThatThrows_failsTheWatch() {
+        cluster.stream(event("progress", 5));
+        RuntimeException bug = new IllegalStateException("bug");
+
+        requireFailure(
+                client.watch("/d", 3, () -> {
+                    throw bug;
+                }),
+                bug);
+    }
+
+    private static void requireFailure(Flow.Publisher<WatchEvent> watch, Throwable cause) {
+        assertThat(ConsumedEvents.of(watch, event -> {}))
+                .failsWithin(Duration.ofSeconds(30))
+                .withThrowableThat()
+                .withCause(cause);
     }
 }
