@@ -568,7 +568,8 @@ public final class MetroonClient implements AutoCloseable {
          * Logs in with a token that may be replaced by another of the same user. This comes before any other login.
          *
          * @param current is asked once a second while there are calls, and after a refused login.
-         *     It must neither block nor throw. Empty keeps the last token
+         *     It must not block. Empty keeps the last token. While it throws, nothing is sent, and calls fail at their
+         *     timeout with a message that names the exception
          */
         public Builder tokens(Supplier<Optional<String>> current) {
             tokens = current;

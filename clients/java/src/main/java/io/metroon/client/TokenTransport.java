@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Gives each attempt the current token, and repeats one that was refused with a token that has just been replaced. Thread-safe. */
 final class TokenTransport implements Transport {
@@ -21,10 +22,13 @@ final class TokenTransport implements Transport {
     private volatile String token = "";
     private volatile long askedNanos;
 
+    /** Why attempts fail until the source is asked again; null unless it threw. */
+    private volatile @Nullable TransportFailure failure;
+
     TokenTransport(Transport transport, Supplier<Optional<String>> source) {
         this.transport = transport;
         this.source = source;
-        refresh();
+        ask();
     }
 
     /** The content of a file; empty if it can't be read, as may happen while it is replaced. */
@@ -37,6 +41,16 @@ final class TokenTransport implements Transport {
     }
 
     private void refresh() {
+        try {
+            ask();
+            failure = null;
+        } catch (RuntimeException | Error thrown) {
+            // Fails only the attempt: the sender knows whether an earlier one may have taken effect.
+            failure = new TransportFailure(false, "the token supplier threw " + thrown);
+        }
+    }
+
+    private void ask() {
         askedNanos = System.nanoTime();
         source.get().filter(TokenTransport::isToken).ifPresent(text -> token = text);
     }
@@ -50,10 +64,18 @@ final class TokenTransport implements Transport {
         if (System.nanoTime() - askedNanos > KEPT_NANOS) {
             refresh();
         }
+        TransportFailure noToken = failure;
+        if (noToken != null) {
+            return CompletableFuture.failedFuture(noToken);
+        }
         String used = token;
         return attempt.apply(with(call, used)).thenCompose(reply -> {
             if (reply.status() == 401) {
                 refresh();
+                TransportFailure noNewToken = failure;
+                if (noNewToken != null) {
+                    return CompletableFuture.failedFuture(noNewToken);
+                }
                 if (!token.equals(used)) {
                     return attempt.apply(with(call, token));
                 }

@@ -2,15 +2,21 @@ package io.metroon.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.awaitility.Awaitility.await;
 
 import com.sun.net.httpserver.HttpServer;
+import io.metroon.client.loopback.LoopbackCluster;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -71,5 +77,37 @@ class LoginTest {
             }
         }
         assertThat(List.copyOf(seen)).hasSizeGreaterThanOrEqualTo(3).containsOnly(authorization);
+    }
+
+    @Test
+    void aTokenSupplierThatThrows_failsCallsWithTheCause_untilItRecovers() {
+        Duration patience = Duration.ofSeconds(30);
+        AtomicBoolean sealed = new AtomicBoolean();
+        try (LoopbackCluster cluster = LoopbackCluster.start(1);
+                MetroonClient client = MetroonClient.builder()
+                        .endpoints(cluster.endpoints())
+                        .discovery(false)
+                        .timeout(Duration.ofMillis(300))
+                        .tokens(() -> {
+                            if (sealed.get()) {
+                                throw new IllegalStateException("the vault is sealed");
+                            }
+                            return Optional.of("metroon_1_x");
+                        })
+                        .build()) {
+            sealed.set(true);
+            for (int call = 0; call < 2; call++) {
+                await().atMost(patience)
+                        .untilAsserted(() -> assertThat(client.stat("/"))
+                                .failsWithin(patience)
+                                .withThrowableThat()
+                                .withCauseInstanceOf(UnavailableException.class)
+                                .withMessageContaining("the vault is sealed"));
+            }
+
+            sealed.set(false);
+            await().atMost(patience)
+                    .untilAsserted(() -> assertThat(client.stat("/")).succeedsWithin(patience));
+        }
     }
 }
