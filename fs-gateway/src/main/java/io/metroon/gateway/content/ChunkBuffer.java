@@ -31,7 +31,7 @@ final class ChunkBuffer {
     private final ChunkBytes.Builder bytes = new ChunkBytes.Builder();
     private final Consumer<Throwable> onTimeout;
     private Room room = Room.NONE;
-    private long timer;
+    private long timer = -1;
 
     /**
      * An empty buffer without a reservation.

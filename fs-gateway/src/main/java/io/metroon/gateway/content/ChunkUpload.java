@@ -150,7 +150,7 @@ final class ChunkUpload {
         body.handler(piece -> {
             if (!isWithinLimit(piece.length())) {
                 fail(tooLarge());
-            } else if (!isDone()) {
+            } else if (!isDone() && piece.length() > 0) {
                 waiting.add(piece);
                 advance();
             }
@@ -414,6 +414,7 @@ final class ChunkUpload {
     /** Executes the command that makes the content visible, and answers with its outcome. */
     private void commit(Command command, byte[] keyed) {
         phase = Phase.DONE;
+        buffer.close();
         ContentWrite.Keyed key = write.key();
         try {
             new SizeWait(service, write, space, context)
