@@ -55,19 +55,24 @@ public record Response(int status, long revision, List<Header> headers, Payload 
      */
     public record Whole(Buffer bytes) implements Payload {}
 
+    /** A body that is made while the client reads it. */
+    public sealed interface Produced extends Payload {
+        Source source();
+    }
+
     /**
      * A body of unknown length, made while the client reads it.
      *
      * @param source writes it
      */
-    public record Streamed(Source source) implements Payload {}
+    public record Streamed(Source source) implements Produced {}
 
     /**
      * A body that lasts as long as the client wants.
      *
      * @param source writes it
      */
-    public record Endless(Source source) implements Payload {}
+    public record Endless(Source source) implements Produced {}
 
     /**
      * A body of known length, made while the client reads it.
@@ -75,7 +80,7 @@ public record Response(int status, long revision, List<Header> headers, Payload 
      * @param length number of bytes
      * @param source writes it
      */
-    public record Measured(long length, Source source) implements Payload {}
+    public record Measured(long length, Source source) implements Produced {}
 
     /** Writes the body of a response. */
     @FunctionalInterface
@@ -85,6 +90,9 @@ public record Response(int status, long revision, List<Header> headers, Payload 
          * client takes a part for the whole. Runs on the request's event loop.
          */
         Future<Void> writeTo(BodyOutput out);
+
+        /** Runs instead of {@link #writeTo} if the body is not wanted: after a HEAD, or when the client has left. */
+        default void discard() {}
     }
 
     /** A response without a body. */

@@ -59,7 +59,12 @@ public final class ResponseWriter {
     Future<Void> write(
             HttpServerRequest request, Resource resource, Facade facade, Response response, long beganNanos) {
         HttpServerResponse out = request.response();
-        if (out.ended() || out.closed()) {
+        boolean isGone = out.ended() || out.closed();
+        boolean head = request.method().equals(HttpMethod.HEAD);
+        if ((isGone || head) && response.payload() instanceof Response.Produced body) {
+            body.source().discard();
+        }
+        if (isGone) {
             return Future.succeededFuture();
         }
         boolean unread = RequestBody.isPending(request);
@@ -68,7 +73,7 @@ public final class ResponseWriter {
         if (endless) {
             measure(request, resource, beganNanos);
         }
-        return writePayload(out, response, request.method().equals(HttpMethod.HEAD))
+        return writePayload(out, response, head)
                 .recover(failure -> !out.headWritten() && !out.closed()
                         ? writeInstead(
                                 request, resource, resource.error(request, HttpErrors.of(failure), facade), unread)

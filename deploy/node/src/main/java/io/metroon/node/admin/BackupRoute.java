@@ -45,7 +45,7 @@ final class BackupRoute {
         return call.here(source.open(withContent, skipLost))
                 .compose(
                         backup -> call.onWorker(() -> requireKey(backup, keyId)).onFailure(refused -> backup.close()))
-                .map(backup -> Response.streamed(MEDIA_TYPE, out -> send(call, backup, out))
+                .map(backup -> Response.streamed(MEDIA_TYPE, new Body(call, backup))
                         .with(HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=\"" + fileName(backup) + '"')
                         .at(backup.revision()));
     }
@@ -66,10 +66,19 @@ final class BackupRoute {
         return "metroon-" + backup.revision() + ".backup";
     }
 
-    private static Future<Void> send(Exchange call, Backup backup, BodyOutput out) {
-        Promise<Void> sent = Promise.promise();
-        sendNext(call, backup, out, sent);
-        return sent.future().onComplete(done -> backup.close());
+    /** Closes its backup, whether that is sent or not. */
+    private record Body(Exchange call, Backup backup) implements Response.Source {
+        @Override
+        public Future<Void> writeTo(BodyOutput out) {
+            Promise<Void> sent = Promise.promise();
+            sendNext(call, backup, out, sent);
+            return sent.future().onComplete(done -> backup.close());
+        }
+
+        @Override
+        public void discard() {
+            backup.close();
+        }
     }
 
     private static void sendNext(Exchange call, Backup backup, BodyOutput out, Promise<Void> sent) {

@@ -10,6 +10,7 @@ import io.metroon.gateway.RunningGateway;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,20 @@ final class AdministrationTest {
             BACKUPS.pieces = 4;
         }
         await().until(() -> BACKUPS.closes.get() > closes);
+    }
+
+    @Test
+    void aBackupWhoseClientLeavesBeforeItsSnapshotIsTaken_isReleased() {
+        int opens = BACKUPS.opens.get();
+        BACKUPS.snapshot = new CompletableFuture<>();
+        try (RawConnection raw = metroon.connect()) {
+            raw.say("GET /v1/backup HTTP/1.1\nHost: localhost\n\n");
+            await().until(() -> BACKUPS.opens.get() > opens);
+            assertThat(raw.finish().isClosedByPeer()).isTrue();
+        } finally {
+            BACKUPS.snapshot.complete(null);
+        }
+        await().until(() -> BACKUPS.closes.get() == BACKUPS.opens.get());
     }
 
     @Test

@@ -10,6 +10,8 @@ final class PiecewiseBackup implements BackupSource {
 
     final AtomicInteger piecesAsked = new AtomicInteger();
     final AtomicInteger closes = new AtomicInteger();
+    final AtomicInteger opens = new AtomicInteger();
+    volatile CompletableFuture<Void> snapshot = CompletableFuture.completedFuture(null);
     volatile int pieces = 4;
     volatile boolean breaksOff;
     volatile boolean content;
@@ -18,7 +20,8 @@ final class PiecewiseBackup implements BackupSource {
     public CompletionStage<Backup> open(boolean withContent, boolean skipLost) {
         content = withContent;
         piecesAsked.set(0);
-        return CompletableFuture.completedFuture(new Pieces());
+        opens.incrementAndGet();
+        return snapshot.thenApply(taken -> new Pieces());
     }
 
     private final class Pieces implements Backup {
