@@ -90,7 +90,7 @@ final class ProviderKeys {
                 // Nested, so that the body is awaited on the event loop, before it can arrive.
                 .compose(request -> request.send()
                         .compose(response -> response.statusCode() == OK
-                                ? Responses.body(response, BYTES_MAX)
+                                ? Responses.body(response, BYTES_MAX, TIMEOUT_MILLIS)
                                 : Future.failedFuture("it answered " + response.statusCode())))
                 .timeout(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
                 .andThen(done -> client.close());

@@ -132,9 +132,9 @@ public final class PeerClient {
                 .onFailure(failure -> request.reset());
     }
 
-    private static Future<Reply> exchange(HttpClientRequest request, Buffer body, int replyBytesMax) {
+    private Future<Reply> exchange(HttpClientRequest request, Buffer body, int replyBytesMax) {
         return send(request, body)
-                .compose(response -> Responses.body(response, replyBytesMax)
+                .compose(response -> Responses.body(response, replyBytesMax, timeoutMillis)
                         .map(whole -> new Reply(response.statusCode(), response.headers(), whole)));
     }
 

@@ -25,6 +25,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -175,6 +176,27 @@ class PeerGuardTest {
         for (int request = 0; request < 2; request++) {
             assertThatThrownBy(client.send(impostor, HttpMethod.GET, "/", Map.of(), Buffer.buffer())::await)
                     .hasMessageFindingMatch(reason);
+        }
+    }
+
+    @Test
+    void aResponseThatStopsInItsBody_fails_andFreesItsConnection() {
+        HttpServer lost = vertx.createHttpServer()
+                .requestHandler(request ->
+                        request.response().putHeader("Content-Length", "2").write("x"))
+                .listen(0, "127.0.0.1")
+                .await();
+        PeerClient client = new PeerClient(vertx, keys(2, PeerSecret.NONE), 1, 300);
+        Peer silent = new Peer(1, Address.loopback(lost.actualPort()));
+
+        for (int request = 0; request < 2; request++) {
+            // On a busy machine, the timeout may pass before the head.
+            Awaitility.await()
+                    .atMost(1, TimeUnit.MINUTES)
+                    .untilAsserted(() -> assertThatThrownBy(
+                                    () -> client.send(silent, HttpMethod.GET, "/", Map.of(), Buffer.buffer())
+                                            .await(20, TimeUnit.SECONDS))
+                            .hasMessageContaining("has stopped for 300 ms"));
         }
     }
 
