@@ -26,6 +26,9 @@ final class Mailbox {
     private final AtomicLong frameBytes = new AtomicLong();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
+    /** A task for which a caller waits. It answers that caller also when the node has failed. */
+    interface Request extends Runnable {}
+
     /** Runs {@code turn} on the loop whenever something was posted. */
     Mailbox(SerialExecutor loop, Runnable turn) {
         this.loop = loop;
@@ -106,8 +109,13 @@ final class Mailbox {
         }
     }
 
+    /** Runs only the requests, and drops the other tasks. */
     void clear() {
         overdue.clear();
-        tasks.clear();
+        for (Runnable task = tasks.poll(); task != null; task = tasks.poll()) {
+            if (task instanceof Request) {
+                task.run();
+            }
+        }
     }
 }

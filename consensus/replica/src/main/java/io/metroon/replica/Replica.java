@@ -114,14 +114,14 @@ public final class Replica<R> {
         if (command.length > commandBytesMax) {
             throw new IllegalArgumentException("a command of " + command.length + " bytes exceeds " + commandBytesMax);
         }
-        loop.postRequest(() -> loop.propose(command, need, timeout, future));
+        loop.postRequest(future, () -> loop.propose(command, need, timeout, future));
         return future;
     }
 
     /** Whether the disks of the leader and of a quorum have room for commands that grow the state. Completes on the loop. */
     public CompletableFuture<Boolean> admitsGrowth() {
         CompletableFuture<Boolean> future = new CompletableFuture<>();
-        loop.post(() -> future.complete(loop.admitsGrowth()));
+        loop.post(future, () -> future.complete(loop.admitsGrowth()));
         return future;
     }
 
@@ -176,7 +176,7 @@ public final class Replica<R> {
     public CompletableFuture<AdminOutcome> reconfigure(MembershipChange change, Duration timeout) {
         CompletableFuture<AdminOutcome> future = new CompletableFuture<>();
         if (!loop.refuseIfStopped(future)) {
-            loop.post(() -> loop.reconfigure(change, timeout, future));
+            loop.post(future, () -> loop.reconfigure(change, timeout, future));
         }
         return future;
     }
@@ -185,7 +185,7 @@ public final class Replica<R> {
     public CompletableFuture<AdminOutcome> reconfigure(MembershipChange change, long epoch, Duration timeout) {
         CompletableFuture<AdminOutcome> future = new CompletableFuture<>();
         if (!loop.refuseIfStopped(future)) {
-            loop.post(() -> {
+            loop.post(future, () -> {
                 long current = loop.epoch().epoch();
                 if (current == epoch) {
                     loop.reconfigure(change, timeout, future);
@@ -205,7 +205,7 @@ public final class Replica<R> {
     public CompletableFuture<AdminOutcome> transferLeadership(int node, Duration timeout) {
         CompletableFuture<AdminOutcome> future = new CompletableFuture<>();
         if (!loop.refuseIfStopped(future)) {
-            loop.post(() -> loop.transferLeadership(node, timeout, future));
+            loop.post(future, () -> loop.transferLeadership(node, timeout, future));
         }
         return future;
     }
@@ -310,7 +310,7 @@ public final class Replica<R> {
      */
     public CompletableFuture<Void> agreement(long slot) {
         CompletableFuture<Void> agreed = new CompletableFuture<>();
-        loop.post(() -> loop.health().awaitAgreement(slot, agreed));
+        loop.post(agreed, () -> loop.health().awaitAgreement(slot, agreed));
         return agreed;
     }
 

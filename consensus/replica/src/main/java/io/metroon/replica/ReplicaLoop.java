@@ -144,12 +144,25 @@ final class ReplicaLoop<R> {
         mailbox.post(task);
     }
 
+    /** The same for a task that completes a future. That fails instead if the node has stopped by then. */
+    void post(CompletableFuture<?> future, Runnable task) {
+        mailbox.post(request(future, task));
+    }
+
     /**
      * The same for a command or a read. If it is the only one at this node, its caller may run the turn. Otherwise that turn could complete
      * other requests of the same event loop, whose responses would be written within it, and a flood would delay heartbeats.
      */
-    void postRequest(Runnable task) {
-        mailbox.postAlone(task, () -> !hasRequests);
+    void postRequest(CompletableFuture<?> future, Runnable task) {
+        mailbox.postAlone(request(future, task), () -> !hasRequests);
+    }
+
+    private Mailbox.Request request(CompletableFuture<?> future, Runnable task) {
+        return () -> {
+            if (!refuseIfStopped(future)) {
+                task.run();
+            }
+        };
     }
 
     Meta meta() {

@@ -62,7 +62,7 @@ final class ReplicaReads {
                         .thenCompose(ignored -> bounded(staleness)),
                 future);
         Duration wait = staleness.compareTo(timeout) < 0 ? staleness : timeout;
-        loop.post(() -> pending.add(PendingReads.Ask.LEADER, wait, reached));
+        loop.post(future, () -> pending.add(PendingReads.Ask.LEADER, wait, reached));
         return future;
     }
 
@@ -85,7 +85,7 @@ final class ReplicaReads {
         if (loop.refuseIfUnfit(future)) {
             return future;
         }
-        loop.post(() -> {
+        loop.post(future, () -> {
             CoreView now = loop.coreView();
             long turn = local.turn();
             CompletableFuture<Long> reached = new CompletableFuture<>();
@@ -123,7 +123,7 @@ final class ReplicaReads {
     private CompletableFuture<Long> ask(PendingReads.Ask whom, Duration timeout) {
         CompletableFuture<Long> future = new CompletableFuture<>();
         if (!loop.refuseIfUnfit(future)) {
-            loop.postRequest(() -> pending.add(whom, timeout, future));
+            loop.postRequest(future, () -> pending.add(whom, timeout, future));
         }
         return future;
     }
@@ -137,7 +137,7 @@ final class ReplicaReads {
         if (slot <= loop.applied()) {
             future.complete(loop.applied());
         } else {
-            loop.post(() -> pending.awaitApplied(slot, timeout, future));
+            loop.post(future, () -> pending.awaitApplied(slot, timeout, future));
         }
         return future;
     }

@@ -73,6 +73,38 @@ class ReplicaTest {
     }
 
     @Test
+    void requestsThatWaitForTheLoop_areRefusedWhenTheReplicaFails(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000_000))) {
+            LiveCluster.Live node = cluster.start(1);
+            propose(node, "a");
+
+            // This runs on the loop, so the requests are still waiting at the failure.
+            CompletableFuture<List<CompletableFuture<?>>> asked = node.replica
+                    .awaitApplied(node.replica.applied() + 1, TIMEOUT)
+                    .thenApply(slot -> {
+                        List<CompletableFuture<?>> requests = List.of(
+                                node.replica.propose(new byte[1], TIMEOUT),
+                                node.replica.readIndex(TIMEOUT),
+                                node.replica.awaitApplied(Long.MAX_VALUE, TIMEOUT));
+                        node.replica.fail("a task threw", new IllegalStateException());
+                        return requests;
+                    });
+
+            CompletableFuture<?> unused = node.replica.propose("b".getBytes(StandardCharsets.UTF_8), TIMEOUT);
+
+            asked.get()
+                    .forEach(request -> assertThat(request)
+                            .failsWithin(TIMEOUT)
+                            .withThrowableThat()
+                            .withMessageContaining("a task threw"));
+            assertThat(node.replica.admitsGrowth())
+                    .failsWithin(TIMEOUT)
+                    .withThrowableThat()
+                    .withMessageContaining("a task threw");
+        }
+    }
+
+    @Test
     void anyOfThreeNodes_takesCommands_andAllApplyTheSame(Vertx vertx) throws Exception {
         try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(1_000_000))) {
             IntStream.rangeClosed(1, 3).forEach(cluster::start);
