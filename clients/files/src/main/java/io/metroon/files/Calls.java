@@ -106,11 +106,15 @@ final class Calls {
 
     /** Sends operations in one request. The handler gets an outcome for each. */
     void send(List<Operation> operations, Consumer<List<Outcome>> handler) {
+        send(client, operations, handler);
+    }
+
+    void send(MetroonClient through, List<Operation> operations, Consumer<List<Outcome>> handler) {
         // A single one may be too large for a batch, and can share a request with those of other files.
         this.<List<Outcome>>start(
                 () -> operations.size() == 1
-                        ? client.execute(operations.get(0)).thenApply(List::<Outcome>of)
-                        : client.batch(operations),
+                        ? through.execute(operations.get(0)).thenApply(List::<Outcome>of)
+                        : through.batch(operations),
                 (outcomes, failure) -> handler.accept(
                         outcomes != null
                                 ? outcomes

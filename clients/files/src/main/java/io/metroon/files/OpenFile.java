@@ -226,34 +226,23 @@ public final class OpenFile implements AutoCloseable {
     /** Counts a write, and returns whether it may be buffered. */
     private boolean takeCredit(long offset, int length) {
         long bytes;
-        CompletableFuture<Credits.Credit> current = new CompletableFuture<>();
+        CompletableFuture<Credits.Credit> current;
         synchronized (calls.monitor) {
-            OpenHandle writer = writer();
+            OpenHandle unused = writer();
             requireNoLoss();
             if (!calls.tellsRoom) {
                 return true;
             }
             bytes = Math.max(length, offset + length - file.size());
-            if (files.credits.needsRenewal(credit, bytes)) {
-                Credits.Credit asked = files.credits.ask();
-                calls.start(
-                        () -> calls.client
-                                .reading(ReadMode.OWN_WRITES)
-                                .execute(new Operation.GetStat(writer.path(), false)),
-                        (answer, failure) -> {
-                            if (answer == null && !(failure instanceof RefusedException)) {
-                                current.completeExceptionally(failure);
-                            } else {
-                                current.complete(answer == null ? asked : asked.granted(answer));
-                            }
-                        });
-            } else {
-                current.complete(credit);
-            }
+            current = files.credits.of(this, bytes);
         }
+        return spend(current, bytes);
+    }
+
+    /** Counts bytes, and returns whether the credit has covered them. */
+    private boolean spend(CompletableFuture<Credits.Credit> current, long bytes) {
         Credits.Credit granted = Waits.repeatable(current);
         synchronized (calls.monitor) {
-            credit = granted;
             boolean covered = files.credits.covers(granted, bytes);
             files.credits.spend(bytes);
             return covered;
@@ -271,9 +260,9 @@ public final class OpenFile implements AutoCloseable {
                 requireNoLoss();
                 int length = Math.min(from.remaining(), files.budget.pieceBytes);
                 file.write(writer, at, from, length);
+                files.buffered(file);
                 at += length;
             }
-            files.buffered(file);
         }
     }
 
@@ -284,18 +273,22 @@ public final class OpenFile implements AutoCloseable {
      */
     public long append(ByteBuffer from) {
         int length = from.remaining();
-        spend(length);
+        grow(length);
         return writeThrough(Operation.Write.APPEND, from).size() - length;
     }
 
     /** Counts the growth by a change that is never buffered. */
-    private void spend(long bytes) {
-        boolean tight;
+    private void grow(long bytes) {
+        CompletableFuture<Credits.Credit> current;
         synchronized (calls.monitor) {
-            tight = calls.tellsRoom && bytes > 0 && !files.credits.covers(credit, bytes);
-            files.credits.spend(bytes);
+            OpenHandle unused = writer();
+            if (!calls.tellsRoom || bytes == 0 || files.budget.used() == 0 || files.credits.covers(credit, bytes)) {
+                files.credits.spend(bytes);
+                return;
+            }
+            current = files.credits.of(this, bytes);
         }
-        if (tight) {
+        if (!spend(current, bytes)) {
             files.flushAll();
         }
     }
@@ -355,7 +348,7 @@ public final class OpenFile implements AutoCloseable {
 
     private Stat resize(long size, Attributes others, Precondition condition) {
         requireRange(size, 0);
-        spend(Math.max(0, size - stat().size()));
+        grow(Math.max(0, size - stat().size()));
         Stat stat = change(new Operation.SetAttributes(path(), false, others.size(size), condition));
         if (size == 0) {
             synchronized (calls.monitor) {
@@ -375,7 +368,7 @@ public final class OpenFile implements AutoCloseable {
         synchronized (source.calls.monitor) {
             source.requireUsable();
         }
-        spend(source.stat().size());
+        grow(source.stat().size());
         drain();
         return change(new Operation.Copy(source.path(), path())).size();
     }

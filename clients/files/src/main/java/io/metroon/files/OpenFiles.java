@@ -144,7 +144,7 @@ public final class OpenFiles implements AutoCloseable {
         this.cache = new ReadCache(settings.readBytes(), calls.monitor);
         this.nanoClock = nanoClock;
         this.timer = timer;
-        this.credits = new Credits(nanoClock, this::unstoredBytes);
+        this.credits = new Credits(calls, nanoClock, this::unstoredBytes);
     }
 
     /** Sends nothing yet. {@link #close} leaves the client open. */
@@ -423,7 +423,7 @@ public final class OpenFiles implements AutoCloseable {
                         }
                         OpenFile open = add(
                                 options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
-                        open.credit = asked.granted(answer.answer());
+                        credits.grant(open, asked.granted(answer.answer()));
                         return open;
                     });
         });
@@ -479,6 +479,7 @@ public final class OpenFiles implements AutoCloseable {
     void closed(SharedFile file, OpenFile open) {
         file.opens.remove(open);
         unheld.remove(open);
+        credits.forget(open);
         if (file.opens.isEmpty()) {
             byInode.remove(file.known().inode(), file);
             sole.remove(file);
@@ -657,7 +658,7 @@ public final class OpenFiles implements AutoCloseable {
     /** Waits until the buffers have room for one piece of a write. */
     void awaitRoom(boolean begun) {
         while (!budget.hasRoom()) {
-            all().forEach(file -> file.queue.sealForRoom());
+            List.copyOf(buffering.keySet()).forEach(file -> file.queue.sealForRoom());
             try {
                 if (!budget.hasRoom()) {
                     calls.monitor.wait();

@@ -13,12 +13,10 @@ import io.metroon.client.Stat;
 import io.metroon.files.WriteBuffer.Range;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -72,8 +70,8 @@ final class WriteQueue {
     /** The version of the content on which the buffered bytes were meant to land. */
     private long baseVersion;
 
-    /** Those after the last changes by this queue. */
-    private final NavigableSet<Long> ownVersions = new TreeSet<>(Set.of(0L));
+    /** Those after the last changes by this queue, sorted. A set would take more heap than all the rest of an open file. */
+    private long[] ownVersions = {0};
 
     /** Hears the answers. */
     interface Listener {
@@ -253,7 +251,8 @@ final class WriteQueue {
                 new Request(null, List.of(), Attributes.NONE, List.of(new Operation.GetStat(handle.path(), false)));
         CompletableFuture<?> unused = check.answered.thenAccept(outcomes -> {
             MetroonException failure = Calls.failure(outcomes.get(0));
-            if (failure == null && outcomes.get(0).entry().contentVersion() > Math.max(base, ownVersions.last())) {
+            if (failure == null
+                    && outcomes.get(0).entry().contentVersion() > Math.max(base, ownVersions[ownVersions.length - 1])) {
                 failure = new RefusedException(
                         ErrorCode.ESTALE,
                         410,
@@ -392,15 +391,17 @@ final class WriteQueue {
     }
 
     private void noteOwn(Stat stat) {
-        ownVersions.add(stat.contentVersion());
-        if (ownVersions.size() > OWN_VERSIONS_MAX) {
-            ownVersions.pollFirst();
+        if (!hasWritten(stat.contentVersion())) {
+            int dropped = ownVersions.length == OWN_VERSIONS_MAX ? 1 : 0;
+            ownVersions = Arrays.copyOfRange(ownVersions, dropped, ownVersions.length + 1);
+            ownVersions[ownVersions.length - 1] = stat.contentVersion();
+            Arrays.sort(ownVersions);
         }
     }
 
     /** Whether one of its last changes has left the content at this version. */
     boolean hasWritten(long contentVersion) {
-        return ownVersions.contains(contentVersion);
+        return Arrays.binarySearch(ownVersions, contentVersion) >= 0;
     }
 
     private void drop(LeaseKeeper.Held lease, MetroonException failure) {

@@ -475,6 +475,39 @@ class OpenFilesTest {
     }
 
     @Test
+    @Tag("full")
+    void manyWriters_renewTheirCreditsTogether_andLearnOfANewQuota() {
+        List<OpenFile> opens = IntStream.range(0, 600)
+                .mapToObj(i -> files.open(MetroonPath.of("/" + i), CREATE))
+                .toList();
+        after(Credits.VALID_NANOS);
+        long before = client.requestsSent();
+
+        opens.forEach(open -> open.write(0, text("x")));
+
+        assertThat(client.requestsSent() - before).isLessThan(60);
+        files.flushAll();
+        limit(600);
+        after(Credits.VALID_NANOS);
+        opens.forEach(open -> refused("EDQUOT", () -> open.write(1, text("y"))));
+    }
+
+    @Test
+    void appendThroughAnOldOpen_leavesTheBuffersOfOtherFiles() {
+        limit(20 * MIB);
+        try (OpenFile log = files.open(A, CREATE);
+                OpenFile other = files.open(B, CREATE)) {
+            other.truncate(2 * MIB);
+            other.truncate(0);
+            other.write(0, text("buffered"));
+
+            log.append(text("line"));
+
+            assertThat(other.isStored()).isFalse();
+        }
+    }
+
+    @Test
     void quotaThatIsSetWhileAFileIsOpen_countsAfterASecond() {
         try (OpenFile file = files.open(A, CREATE)) {
             limit(1);
