@@ -19,6 +19,7 @@ import io.metroon.fuse.guard.EarlyOpens;
 import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.guard.KernelChecks;
 import io.metroon.fuse.guard.KernelPages;
+import io.metroon.fuse.guard.OpenLimit;
 import io.metroon.fuse.guard.ShortReads;
 import io.metroon.fuse.guard.SqliteWal;
 import io.metroon.fuse.guard.WholeAppends;
@@ -225,7 +226,8 @@ final class Volume {
         KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
-        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, reasons, identity, host);
+        OpenLimit limit = new OpenLimit(settings.heapBytes(), settings.failures());
+        CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, reasons, identity, limit, host);
         Exports exports = new Exports(paths, inodes, plain.directories());
         if (!state.isAttached()) {
             return exports;

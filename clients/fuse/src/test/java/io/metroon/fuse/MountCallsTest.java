@@ -45,6 +45,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -88,6 +89,24 @@ class MountCallsTest {
         assertTimeout(
                 Duration.ofSeconds(14),
                 () -> assertThatThrownBy(() -> files.lock(rival, exclusive)).hasMessage("EAGAIN"));
+    }
+
+    @Tag("full")
+    @Test
+    void aProgramThatLeaksDescriptors_getsEnfile_untilOneIsClosed() {
+        rest.createDirectories("/d");
+        rest.createFile("/f");
+        Descriptor file = kernel.open(ROOT, "f", ModelKernel.O_RDONLY);
+
+        assertThatThrownBy(() -> IntStream.range(0, 20_000).forEach(i -> kernel.openDirectory(ROOT, "d")))
+                .hasMessage("ENFILE");
+
+        assertThatThrownBy(() -> kernel.open(ROOT, "f", ModelKernel.O_RDONLY)).hasMessage("ENFILE");
+        assertThatThrownBy(() -> kernel.open(ROOT, "new", ModelKernel.O_RDWR | ModelKernel.O_CREAT))
+                .hasMessage("ENFILE");
+        assertThat(kernel.list(ROOT, "")).containsExactly("d", "f");
+        kernel.close(file);
+        assertThat(kernel.list(ROOT, "d")).isEmpty();
     }
 
     @Test
@@ -361,33 +380,74 @@ class MountCallsTest {
         }
     }
 
+    /** A kernel whose open directories may keep so many bytes. */
+    private ModelKernel readerWithRoom(OpenFiles files, long bytesMax) {
+        Cache cache = here.volume.cache;
+        Remote remote = new Remote(rest, new ClusterFeatures(rest::features), files, cache, (what, failure) -> {});
+        Inodes inodes = new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0, kernel.clock));
+        OpenDirectories directories = new OpenDirectories(
+                cache,
+                remote,
+                inodes,
+                new BoundedReads(
+                        inodes,
+                        new Reasons(
+                                cache,
+                                remote,
+                                Delegated.NOTHING,
+                                new Freshness(cache, Duration.ZERO, after -> new CompletableFuture<>())),
+                        DiskCache.NONE),
+                bytesMax,
+                SharedState.NONE);
+        return new ModelKernel(() -> new Forwarding<>(here.operations()) {
+            @Override
+            public Directories<Caller> directories() {
+                return new Translating.ToDirectories<Caller, Request>(directories, Request::of) {};
+            }
+        });
+    }
+
+    /** A reply ends with a page, so its length shows how many names the reader holds. */
+    @Tag("full")
+    @Test
+    void manyReadersOfACachedDirectory_holdFewNames_andEachGetsAll() {
+        rest.createDirectories("/d");
+        List<String> names =
+                IntStream.range(1_000, 3_000).mapToObj(Integer::toString).toList();
+        names.forEach(name -> rest.createFile("/d/" + name));
+        try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
+            ModelKernel reader = readerWithRoom(files, 100_000);
+            await().until(() -> {
+                kernel.readDirectory(kernel.openDirectory(ROOT, "d"), 9_999, 1);
+                Cache cache = here.volume.cache;
+                return cache.isListed(Objects.requireNonNull(cache.child(cache.node(Operations.ROOT), Octets.of("d"))));
+            });
+            List<Long> handles = Stream.generate(() -> reader.openDirectory(ROOT, "d"))
+                    .limit(40)
+                    .toList();
+
+            List<Integer> held = handles.stream()
+                    .map(handle -> reader.readDirectory(handle, 0, 9_999).size())
+                    .toList();
+
+            assertThat(held.get(0)).isGreaterThan(names.size());
+            assertThat(held.stream().mapToInt(Integer::intValue).sum()).isLessThan(3 * names.size());
+            for (long handle : List.of(handles.get(0), handles.get(1), handles.get(39))) {
+                List<String> read = new ArrayList<>();
+                while (read.addAll(
+                        reader.readDirectory(handle, 2 + read.size(), 9_999).values())) {
+                    assertThat(read).hasSizeLessThanOrEqualTo(names.size());
+                }
+                assertThat(read).isEqualTo(names);
+            }
+        }
+    }
+
     @Test
     void aSeekBeyondTheKeptPages_isRightOrFails() {
         List.of("/a", "/b", "/c").forEach(rest::createFile);
-        Cache cache = here.volume.cache;
         try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
-            Remote remote = new Remote(rest, new ClusterFeatures(rest::features), files, cache, (what, failure) -> {});
-            Inodes inodes = new Inodes(cache, remote, new Owners(rest.accounts().caller(), 0, 0, kernel.clock));
-            OpenDirectories withoutRoom = new OpenDirectories(
-                    cache,
-                    remote,
-                    inodes,
-                    new BoundedReads(
-                            inodes,
-                            new Reasons(
-                                    cache,
-                                    remote,
-                                    Delegated.NOTHING,
-                                    new Freshness(cache, Duration.ZERO, after -> new CompletableFuture<>())),
-                            DiskCache.NONE),
-                    0,
-                    SharedState.NONE);
-            ModelKernel reader = new ModelKernel(() -> new Forwarding<>(here.operations()) {
-                @Override
-                public Directories<Caller> directories() {
-                    return new Translating.ToDirectories<Caller, Request>(withoutRoom, Request::of) {};
-                }
-            });
+            ModelKernel reader = readerWithRoom(files, 0);
             long handle = reader.openDirectory(ROOT, "");
             assertThat(reader.readDirectory(handle, 5, 9)).isEmpty();
             assertThat(reader.readDirectory(handle, 3, 9).values()).containsExactly("b", "c");

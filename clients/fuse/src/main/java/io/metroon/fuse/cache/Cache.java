@@ -361,6 +361,11 @@ public final class Cache {
                 .toList();
     }
 
+    /** How many names of a directory it has. */
+    public synchronized int childCount(Node directory) {
+        return directory.children == null ? 0 : directory.children.size();
+    }
+
     /** Whether {@link #items} may know them. */
     public synchronized boolean isListed(Node directory) {
         return directory.complete && directory.listedVersion >= 0;
@@ -403,7 +408,7 @@ public final class Cache {
         if (stat.size() > node.stat.size()) {
             node.inKernel.outgrow();
         }
-        table.setStat(node, stat);
+        setStat(node, stat);
         node.fresh = fresh && isWatched(node);
     }
 
@@ -413,7 +418,15 @@ public final class Cache {
     public synchronized void learnOwn(Node node, Stat stat) {
         if (node.isLive() && stat.version() > node.stat.version()) {
             recent.note(node.inode);
-            table.setStat(node, stat);
+            setStat(node, stat);
+        }
+    }
+
+    private void setStat(Node node, Stat stat) {
+        long before = table.bytes();
+        table.setStat(node, stat);
+        if (table.bytes() > Math.max(before, bytesMax)) {
+            outdated.crowded();
         }
     }
 
@@ -806,7 +819,7 @@ public final class Cache {
     /** Takes the attributes after such a change. */
     public synchronized void setLocal(Node node, Stat stat) {
         recent.note(node.inode);
-        table.setStat(node, stat);
+        setStat(node, stat);
     }
 
     // The feed

@@ -72,6 +72,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     private final CachedNames names;
     private final Reasons reasons;
     private final Identity identity;
+    private final OpenLimit limit;
     private final OpenNodes openFiles = new OpenNodes();
     private final OpenNodes openDirectories = new OpenNodes();
 
@@ -108,8 +109,10 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             GracePeriods periods,
             Reasons reasons,
             Identity identity,
+            OpenLimit limit,
             Host host) {
         super(next, Request::of);
+        this.limit = limit;
         this.reasons = reasons;
         this.identity = identity;
         names = new CachedNames(inodes, reasons, host);
@@ -351,12 +354,14 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
             @Override
             public Created createNameless(Caller caller, NewName name, int flags) {
+                requireRoom(caller);
                 return openFiles.add(
                         creating(caller, name, (request, walk) -> files.createNameless(request, name, flags)));
             }
 
             @Override
             public Created create(Caller caller, NewName name, int flags) {
+                requireRoom(caller);
                 Predicate<Stat> allowed =
                         stat -> mayOpen(caller, stat, flags) && !isProtected(caller, name.directory(), stat);
                 try {
@@ -404,6 +409,15 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         };
     }
 
+    private void requireRoom(Caller caller) {
+        try {
+            limit.requireRoom(openFiles.byHandle.size() + openDirectories.byHandle.size());
+        } catch (ErrnoException full) {
+            files.cancel(caller);
+            throw full;
+        }
+    }
+
     private boolean mayOpen(Caller caller, Stat file, int flags) {
         return !checks.concern(caller) || inodes.owners().allows(caller, file, checkedRights(flags));
     }
@@ -437,6 +451,10 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     private <T> T opening(Caller caller, long id, int rights, Need need, Function<Request, T> open) {
         Node node = cache.node(id);
+        // The mount's own commands open its directory.
+        if (id != ROOT) {
+            requireRoom(caller);
+        }
         return withCurrentGroups(() -> arriving(caller, List.of(new End(node, rights)), need, (request, walk) -> {
             checks.requireOpenToday(caller, node);
             return open.apply(request);

@@ -39,6 +39,9 @@ import org.jspecify.annotations.Nullable;
  * others are removed. If all kept pages together pass a bound, it keeps only its last two. A seek before those lists again, and fails with
  * ESTALE if the names before them are no longer the same.
  *
+ * <p>A listing from the cache is one page, however long. So beyond that bound, a large directory is read from the cluster, and beyond twice the
+ * bound in short pages.
+ *
  * <p>For the next process, it records the names of its last reply. That one goes on as if it had dropped all names before them.
  *
  * <pre>
@@ -64,6 +67,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
     private final Map<Long, Reading> open = new ConcurrentHashMap<>();
     private final AtomicLong handles = new AtomicLong();
 
+    private final long bytesMax;
     private final AtomicLong freeBytes;
     private final SharedState state;
 
@@ -76,6 +80,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
         inherited = new ConcurrentHashMap<>(state.index(SharedState.Kind.DIRECTORY));
         handles.set(state.firstHandle());
         this.bounded = bounded;
+        this.bytesMax = bytesMax;
         freeBytes = new AtomicLong(bytesMax);
         this.cache = cache;
         this.remote = remote;
@@ -146,6 +151,13 @@ public final class OpenDirectories implements Operations.Directories<Request> {
     public void release(long handle) {
         Optional.ofNullable(open.remove(handle)).ifPresent(Reading::close);
         Optional.ofNullable(inherited.remove(handle)).ifPresent(state::remove);
+    }
+
+    /** How many names a page may have while there is so much room. */
+    private int pageLimit(long free) {
+        return free >= 0
+                ? Integer.MAX_VALUE
+                : free >= -bytesMax ? Listing.FIRST.limit() : PageBudget.SHORT_PAGE_ENTRIES;
     }
 
     private static long bytes(List<Item> page) {
@@ -327,7 +339,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
             Reading again = new Reading(directory);
             long hash = 0;
             long left = dropped;
-            for (List<Item> page = again.first(Guard.NONE); ; page = again.next(Guard.NONE)) {
+            for (List<Item> page = again.first(Guard.NONE, cache.childCount(directory) <= Listing.FIRST.limit());
+                    ;
+                    page = again.next(Guard.NONE)) {
                 hash = hash(hash, page.subList(0, (int) Math.min(left, page.size())));
                 left -= page.size();
                 if (left <= 0 || again.cursor == null) {
@@ -341,15 +355,24 @@ public final class OpenDirectories implements Operations.Directories<Request> {
 
         private void begin(Guard guard) {
             clear();
-            add(first(guard));
+            // Reserved first, since many readers may begin at once.
+            int names = cache.childCount(directory);
+            long bytes = (long) ITEM_BYTES * names;
+            boolean fits =
+                    names <= pageLimit(freeBytes.getAndUpdate(free -> names <= pageLimit(free) ? free - bytes : free));
+            try {
+                add(first(guard, fits));
+            } finally {
+                freeBytes.addAndGet(fits ? bytes : 0);
+            }
         }
 
-        private List<Item> first(Guard guard) {
+        private List<Item> first(Guard guard, boolean usesCache) {
             cursor = null;
             lastName = null;
             directory.listedNanos = cache.clock.nanos();
-            List<Item> items = bounded.list(directory);
-            if (items == null && cache.isListed(directory)) {
+            List<Item> items = usesCache ? bounded.list(directory) : null;
+            if (usesCache && items == null && cache.isListed(directory)) {
                 if (!isConfirmed()) {
                     remote.refresh(guard, directory);
                 }
@@ -366,7 +389,8 @@ public final class OpenDirectories implements Operations.Directories<Request> {
             return remote.list(
                     guard,
                     directory,
-                    path -> remote.pages.sized(limit -> {
+                    path -> remote.pages.sized(allowed -> {
+                        int limit = Math.min(allowed, pageLimit(freeBytes.get()));
                         Page answer = null;
                         if (cursor != null) {
                             try {

@@ -15,7 +15,7 @@ public final class PageBudget {
     private static final int MEDIUM_PAGES_MAX = 12;
 
     private static final int MEDIUM_PAGE_ENTRIES = 250;
-    private static final int SHORT_PAGE_ENTRIES = 32;
+    static final int SHORT_PAGE_ENTRIES = 32;
 
     private final Semaphore fullPages = new Semaphore(FULL_PAGES_MAX);
     private final Semaphore mediumPages = new Semaphore(MEDIUM_PAGES_MAX);

@@ -2,6 +2,7 @@ package io.metroon.fuse.cache;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.client.Attributes;
 import io.metroon.client.Change;
 import io.metroon.client.Change.Kind;
 import io.metroon.client.Entry;
@@ -19,6 +20,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -66,12 +68,15 @@ class CacheTest {
                 }
 
                 @Override
-                public void crowded() {}
+                public void crowded() {
+                    crowded = true;
+                }
             },
             Clock.SYSTEM,
             SharedState.NONE);
     private final Node root = cache.node(Operations.ROOT);
     private long revision = 10;
+    private boolean crowded;
 
     private static Stat stat(long inode, EntryType type, long version, int nlink) {
         Instant time = Instant.ofEpochSecond(version);
@@ -239,6 +244,46 @@ class CacheTest {
         cache.listed(root, new Listed(1, cache.ticket()), List.of(new Entry(B, file(3, 1))), revision, true);
         assertThat(cache.lacks(root, Octets.of("c"))).isTrue();
         assertThat(cache.find(root, A)).isNull();
+    }
+
+    @Test
+    void changesElsewhere_leaveAListingComplete() {
+        Listed listing = new Listed(1, cache.ticket());
+        LongStream.range(100_000, 105_000)
+                .forEach(inode -> tell(Kind.CREATED, null, "/m/far/" + inode, 99_999, file(inode, 1)));
+
+        cache.listed(
+                root,
+                listing,
+                LongStream.range(2, 50)
+                        .mapToObj(inode -> new Entry(Octets.of("f" + inode), file(inode, 1)))
+                        .toList(),
+                revision,
+                true);
+
+        assertThat(cache.lacks(root, B)).isTrue();
+    }
+
+    @Test
+    void aChange_isRemembered_howeverManyFollow() {
+        RecentChanges recent = new RecentChanges();
+        long before = recent.now();
+
+        LongStream.range(0, 200_000).forEach(recent::note);
+
+        assertThat(LongStream.range(0, 200_000).filter(inode -> !recent.hasChanged(inode, before)))
+                .isEmpty();
+    }
+
+    @Test
+    void attributesThatGrow_startAnEviction() {
+        Node file = cache.created(root, A, file(2, 1), cache.ticket()).node();
+        Attributes large = Attributes.NONE.xattr("user.a", Octets.of(new byte[BYTES_MAX]));
+        assertThat(crowded).isFalse();
+
+        cache.learn(file, Stats.changed(file(2, 2), large, 0, Instant.EPOCH), cache.ticket());
+
+        assertThat(crowded).isTrue();
     }
 
     @Test
