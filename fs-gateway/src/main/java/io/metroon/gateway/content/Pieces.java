@@ -7,6 +7,7 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.Piece;
 import io.vertx.core.Future;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -49,9 +50,6 @@ final class Pieces {
         /** See {@link ContentStore#readAhead}. */
         void readAhead(List<Chunk> next);
     }
-
-    /** The slices that one chunk has at one place of the file. Small writes cut a chunk into many, which one read serves. */
-    private record Placed(Chunk chunk, long start) {}
 
     /** A walk up to an offset. */
     Pieces(Source source, ChunkReader chunks, long end) {
@@ -152,29 +150,50 @@ final class Pieces {
             return chunks.read(all.chunk(), all.chunkOffset(), length);
         }
         byte[] bytes = new byte[length];
-        Map<Placed, List<Piece.Slice>> slices = new LinkedHashMap<>();
+        Map<Chunk, List<Piece.Slice>> slices = new LinkedHashMap<>();
         for (Piece part : parts) {
             if (part instanceof Piece.Slice slice) {
-                Placed place = new Placed(slice.chunk(), slice.start() - slice.chunkOffset());
-                slices.computeIfAbsent(place, first -> new ArrayList<>()).add(slice);
+                slices.computeIfAbsent(slice.chunk(), first -> new ArrayList<>())
+                        .add(slice);
             } else {
                 System.arraycopy(((Piece.Bytes) part).bytes(), 0, bytes, (int) (part.start() - offset), part.length());
             }
         }
-        Iterator<List<Piece.Slice>> rest = slices.values().iterator();
+        Iterator<List<Piece.Slice>> rest = slices.values().stream()
+                .flatMap(ofChunk -> byRead(ofChunk, length).stream())
+                .iterator();
         return AsyncLoop.whileTrue(() ->
                         rest.hasNext() ? copy(rest.next(), bytes, offset).map(true) : Future.succeededFuture(false))
                 .map(bytes);
     }
 
+    /** Groups the slices of a chunk that one read can serve. Small writes cut a chunk into many, and packing puts scattered ones side by side. */
+    private static List<List<Piece.Slice>> byRead(List<Piece.Slice> slices, int spanMax) {
+        slices.sort(Comparator.comparingInt(Piece.Slice::chunkOffset));
+        List<List<Piece.Slice>> reads = new ArrayList<>();
+        int first = 0;
+        for (int next = 1; next <= slices.size(); next++) {
+            if (next == slices.size()
+                    || endInChunk(slices.get(next)) - slices.get(first).chunkOffset() > spanMax) {
+                reads.add(slices.subList(first, next));
+                first = next;
+            }
+        }
+        return reads;
+    }
+
+    private static int endInChunk(Piece.Slice slice) {
+        return slice.chunkOffset() + slice.length();
+    }
+
     private Future<Void> copy(List<Piece.Slice> slices, byte[] into, long offset) {
         Piece.Slice first = slices.get(0);
-        int span = (int) (slices.get(slices.size() - 1).end() - first.start());
+        int span = slices.stream().mapToInt(Pieces::endInChunk).max().orElseThrow() - first.chunkOffset();
         return chunks.read(first.chunk(), first.chunkOffset(), span).map(read -> {
             for (Piece.Slice slice : slices) {
                 System.arraycopy(
                         read,
-                        (int) (slice.start() - first.start()),
+                        slice.chunkOffset() - first.chunkOffset(),
                         into,
                         (int) (slice.start() - offset),
                         slice.length());
