@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import io.metroon.client.RangeLock;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,10 +19,18 @@ final class FileLocks {
     private final Map<Owner, OpenFile> owners = new HashMap<>();
 
     private final Set<Owner> granted = new HashSet<>();
-    private CompletableFuture<Void> changed = new CompletableFuture<>();
+    /** On how many files of this client each owner was granted a lock. All files share it. */
+    private final Map<Owner, Integer> lockedFiles;
+
+    /** By the lock that is waited for. */
+    private final Map<RangeLock, CompletableFuture<Void>> waiters = new HashMap<>();
 
     /** The owners of the two kinds of locks are separate. */
     record Owner(long id, boolean flock) {}
+
+    FileLocks(Map<Owner, Integer> lockedFiles) {
+        this.lockedFiles = lockedFiles;
+    }
 
     /** Returns the open through which the owner had asked before; null if none. */
     @Nullable OpenFile asks(Owner owner, OpenFile through) {
@@ -33,7 +42,10 @@ final class FileLocks {
     }
 
     void granted(Owner owner) {
-        granted.add(owner);
+        // Another thread may have closed the open meanwhile.
+        if (owners.containsKey(owner) && granted.add(owner)) {
+            lockedFiles.merge(owner, 1, Integer::sum);
+        }
     }
 
     boolean wasGranted(Owner owner) {
@@ -41,7 +53,9 @@ final class FileLocks {
     }
 
     void forget(Owner owner) {
-        granted.remove(owner);
+        if (granted.remove(owner)) {
+            lockedFiles.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1);
+        }
         owners.remove(owner);
     }
 
@@ -55,15 +69,28 @@ final class FileLocks {
         return through;
     }
 
-    /** Completes when this client next changes its locks on the file. */
-    CompletableFuture<Void> nextChange() {
-        return changed;
+    /** Completes when this client next releases or weakens a lock that may be in the way of this one. */
+    CompletableFuture<Void> nextRelease(RangeLock wanted) {
+        return waiters.computeIfAbsent(wanted, first -> new CompletableFuture<>());
     }
 
-    void wakeWaiters() {
-        CompletableFuture<Void> waited = changed;
-        changed = new CompletableFuture<>();
-        waited.complete(null);
+    /** Also wakes other threads that wait for the same lock, which then register again. */
+    void endWait(RangeLock wanted) {
+        CompletableFuture<Void> woken = waiters.remove(wanted);
+        if (woken != null) {
+            woken.complete(null);
+        }
+    }
+
+    /** Each waiter that wakes asks the cluster. */
+    void wakeWaiters(RangeLock set) {
+        if (set.type() != RangeLock.Type.EXCLUSIVE) {
+            for (RangeLock wanted : List.copyOf(waiters.keySet())) {
+                if (wanted.start() <= set.end() && set.start() <= wanted.end()) {
+                    endWait(wanted);
+                }
+            }
+        }
     }
 
     boolean anyGranted() {

@@ -545,7 +545,11 @@ public final class OpenFile implements AutoCloseable {
         return file.queue.barrier(operations).thenApply(outcomes -> {
             if (Calls.failure(outcomes.get(0)) == null) {
                 lasting = false; // the loss of a lock must be told
-                file.locks.wakeWaiters();
+                for (Operation sent : operations) {
+                    if (sent instanceof LeaseOperation.Lock set) {
+                        file.locks.wakeWaiters(set.lock());
+                    }
+                }
             }
             return outcomes;
         });
@@ -568,7 +572,7 @@ public final class OpenFile implements AutoCloseable {
                 CompletableFuture<Void> changed;
                 boolean mayDeadlock;
                 synchronized (calls.monitor) {
-                    changed = file.locks.nextChange();
+                    changed = file.locks.nextRelease(lock);
                     // Short waits, and those of an owner for whom nobody can wait, cost no log entry.
                     mayDeadlock = pause == POLL_MILLIS_MAX && !lock.flock() && files.mayHoldRecordLock(lock.owner());
                 }
@@ -579,6 +583,10 @@ public final class OpenFile implements AutoCloseable {
                     wait.tell(Waits.repeatable(hold()));
                 }
                 Waits.atMost(changed, pause);
+            }
+        } finally {
+            synchronized (calls.monitor) {
+                file.locks.endWait(lock);
             }
         }
     }
@@ -648,7 +656,7 @@ public final class OpenFile implements AutoCloseable {
         } else {
             handle = opened.handle();
             disk.release();
-            if (file.opens.stream().allMatch(open -> open.handle != null)) {
+            if (file.whole != null && file.opens.stream().allMatch(open -> open.handle != null)) {
                 files.dropWhole(file);
             }
         }

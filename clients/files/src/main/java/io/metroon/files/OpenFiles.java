@@ -30,6 +30,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -83,6 +84,7 @@ public final class OpenFiles implements AutoCloseable {
     private final LongSupplier nanoClock;
     private final @Nullable ScheduledExecutorService timer;
     private final Map<Long, SharedFile> byInode = new HashMap<>();
+    private final Map<FileLocks.Owner, Integer> lockedFiles = new HashMap<>();
     /** The files of sole writers. They share nothing: a fenced writer's bytes must not travel with its successor's handle. */
     private final Set<SharedFile> sole = new HashSet<>();
     /** The files that may have buffered bytes, and since when. */
@@ -435,8 +437,12 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    private SharedFile newFile(Stat stat, boolean inSnapshot) {
+        return new SharedFile(stat, inSnapshot, calls, budget, cache, new FileLocks(lockedFiles));
+    }
+
     private SharedFile unshared(Stat stat) {
-        SharedFile file = new SharedFile(stat, false, calls, budget, cache);
+        SharedFile file = newFile(stat, false);
         file.queue.keepOrder();
         sole.add(file);
         return file;
@@ -447,17 +453,15 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     boolean mayHoldRecordLock(long owner) {
-        FileLocks.Owner wanted = new FileLocks.Owner(owner, false);
-        return all().stream().anyMatch(file -> file.locks.wasGranted(wanted));
+        return lockedFiles.containsKey(new FileLocks.Owner(owner, false));
     }
 
     private SharedFile shared(MetroonPath path, Stat stat) {
         // A file in a snapshot shows the number of the live one.
         if (path.isInSnapshot()) {
-            return new SharedFile(stat, true, calls, budget, cache);
+            return newFile(stat, true);
         }
-        SharedFile file =
-                byInode.computeIfAbsent(stat.inode(), inode -> new SharedFile(stat, false, calls, budget, cache));
+        SharedFile file = byInode.computeIfAbsent(stat.inode(), inode -> newFile(stat, false));
         file.learn(stat);
         return file;
     }
@@ -547,12 +551,19 @@ public final class OpenFiles implements AutoCloseable {
      * the cluster refuses a handle stays as it is.
      */
     public void keep(long inode) {
-        for (OpenFile open : opensOf(inode)) {
-            try {
-                Waits.repeatable(open.hold());
-            } catch (RefusedException closedOrStale) {
-                // It could not be read anyway.
-            }
+        List<OpenFile> opens = opensOf(inode);
+        if (opens.size() > 1) {
+            hold(opens).forEach(held -> awaitHandle(() -> held));
+        }
+        // Some handles may have been on their way already.
+        opens.forEach(open -> awaitHandle(open::hold));
+    }
+
+    private static void awaitHandle(Supplier<CompletableFuture<?>> held) {
+        try {
+            Waits.repeatable(held.get());
+        } catch (RefusedException closedOrStale) {
+            // It could not be read anyway.
         }
     }
 

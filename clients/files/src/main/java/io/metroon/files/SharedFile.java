@@ -25,7 +25,7 @@ final class SharedFile implements WriteQueue.Listener {
     final List<OpenFile> opens = new ArrayList<>();
     final WriteQueue queue;
     final ReadCache.OfFile cache;
-    final FileLocks locks = new FileLocks();
+    final FileLocks locks;
 
     private final boolean inSnapshot;
     private final long openedVersion;
@@ -42,7 +42,9 @@ final class SharedFile implements WriteQueue.Listener {
     /** The content of a small file without a handle, in case it is deleted. It outlives invalidations. */
     @Nullable Bytes whole;
 
-    SharedFile(Stat stat, boolean inSnapshot, Calls calls, WriteBuffer.Budget budget, ReadCache cache) {
+    SharedFile(
+            Stat stat, boolean inSnapshot, Calls calls, WriteBuffer.Budget budget, ReadCache cache, FileLocks locks) {
+        this.locks = locks;
         this.known = stat;
         this.openedVersion = stat.contentVersion();
         this.inSnapshot = inSnapshot;

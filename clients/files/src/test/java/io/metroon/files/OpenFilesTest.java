@@ -28,6 +28,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -505,6 +506,48 @@ class OpenFilesTest {
 
             assertThat(other.isStored()).isFalse();
         }
+    }
+
+    @Test
+    void readersOfAFile_areKeptByOneLogEntry() {
+        files.open(B, CREATE); // for the lease
+        long inode = direct.putContent(A, "kept".getBytes(UTF_8)).inode();
+        List<OpenFile> readers = IntStream.range(0, 20)
+                .mapToObj(i -> files.open(A, OpenOptions.READ))
+                .toList();
+        long before = revision();
+
+        files.keep(inode);
+
+        assertThat(revision() - before).isEqualTo(1);
+        direct.delete(A);
+        files.invalidate(inode);
+        assertThat(readers).map(OpenFilesTest::read).containsOnly("kept");
+    }
+
+    @Test
+    void anOwner_isKnownToHoldLocks_untilItHasNoneOnAnyFile() {
+        try (OpenFile a = files.open(A, CREATE);
+                OpenFile b = files.open(B, CREATE)) {
+            List.of(a, a, b).forEach(file -> file.lock(lock(1, RangeLock.Type.SHARED)));
+            a.unlockAll(1, false);
+            assertThat(files.mayHoldRecordLock(1)).isTrue();
+            assertThat(files.mayHoldRecordLock(2)).isFalse();
+        }
+        assertThat(files.mayHoldRecordLock(1)).isFalse();
+    }
+
+    @Test
+    void aWaiter_isWokenOnlyByAChangeThatMayFreeItsRange() {
+        FileLocks locks = new FileLocks(new HashMap<>());
+        CompletableFuture<Void> woken = locks.nextRelease(lock(1, RangeLock.Type.SHARED));
+
+        locks.wakeWaiters(new RangeLock(2, false, RangeLock.Type.NONE, 10, 19, 1));
+        locks.wakeWaiters(lock(2, RangeLock.Type.EXCLUSIVE));
+        assertThat(woken).isNotDone();
+
+        locks.wakeWaiters(new RangeLock(2, false, RangeLock.Type.SHARED, 9, 19, 1));
+        assertThat(woken).isDone();
     }
 
     @Test
