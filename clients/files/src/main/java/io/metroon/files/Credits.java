@@ -30,8 +30,8 @@ final class Credits {
     /** So many renewals in a second take no others along. */
     private static final int LONE_RENEWALS = 16;
 
-    /** Each answer may have 64 KiB of attributes. */
-    private static final int RENEWED_ALONG_MAX = 64;
+    /** A node tells the room of 64 files in one answer. */
+    private static final int RENEWED_ALONG_MAX = 63;
 
     private final Calls calls;
     private final LongSupplier nanoClock;

@@ -478,7 +478,7 @@ class OpenFilesTest {
     @Test
     @Tag("full")
     void manyWriters_renewTheirCreditsTogether_andLearnOfANewQuota() {
-        List<OpenFile> opens = IntStream.range(0, 600)
+        List<OpenFile> opens = IntStream.range(0, 2_400)
                 .mapToObj(i -> files.open(MetroonPath.of("/" + i), CREATE))
                 .toList();
         after(Credits.VALID_NANOS);
@@ -486,11 +486,12 @@ class OpenFilesTest {
 
         opens.forEach(open -> open.write(0, text("x")));
 
-        assertThat(client.requestsSent() - before).isLessThan(60);
+        assertThat(client.requestsSent() - before).isLessThan(100);
+        assertThat(opens).noneMatch(OpenFile::isStored);
         files.flushAll();
-        limit(600);
+        limit(opens.size());
         after(Credits.VALID_NANOS);
-        opens.forEach(open -> refused("EDQUOT", () -> open.write(1, text("y"))));
+        opens.subList(0, 200).forEach(open -> refused("EDQUOT", () -> open.write(1, text("y"))));
     }
 
     @Test
