@@ -75,7 +75,8 @@ public final class Mount {
      *
      * @param directory absolute, without symlinks
      * @param label what operators see of this mount in the list of leases
-     * @param heapBytes the heap that the mount has; its caches and buffers take 71 % of it at most, with delegations 81 %
+     * @param heapBytes the heap that the mount has; its caches and buffers take 71 % of it at most, with delegations 81 %.
+     *     It also bounds the open files
      * @param delegates whether to take delegations
      * @param failures is told why a program has got EIO, and of other trouble
      * @param staleness how old the cache may be that answers opens for reading; zero if each asks the cluster

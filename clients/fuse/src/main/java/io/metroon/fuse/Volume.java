@@ -226,7 +226,8 @@ final class Volume {
         KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
-        OpenLimit limit = new OpenLimit(settings.heapBytes(), settings.failures());
+        // The mounts of one process seldom all have many open files, so one may take more than its share.
+        OpenLimit limit = new OpenLimit(Math.max(settings.heapBytes(), host.heapBytes() / 2), settings.failures());
         CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, reasons, identity, limit, host);
         Exports exports = new Exports(paths, inodes, plain.directories());
         if (!state.isAttached()) {

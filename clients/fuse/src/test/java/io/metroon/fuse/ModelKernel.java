@@ -139,6 +139,11 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     @Override
+    public long heapBytes() {
+        return 64 << 20;
+    }
+
+    @Override
     public Clock clock() {
         return clock;
     }

@@ -107,6 +107,8 @@ class MountCallsTest {
         assertThat(kernel.list(ROOT, "")).containsExactly("d", "f");
         kernel.close(file);
         assertThat(kernel.list(ROOT, "d")).isEmpty();
+        assertThatThrownBy(() -> IntStream.range(0, 1_000).forEach(i -> kernel.openDirectory(ROOT, "")))
+                .hasMessage("ENFILE");
     }
 
     @Test

@@ -354,14 +354,14 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
             @Override
             public Created createNameless(Caller caller, NewName name, int flags) {
-                requireRoom(caller);
+                requireRoom(caller, false);
                 return openFiles.add(
                         creating(caller, name, (request, walk) -> files.createNameless(request, name, flags)));
             }
 
             @Override
             public Created create(Caller caller, NewName name, int flags) {
-                requireRoom(caller);
+                requireRoom(caller, false);
                 Predicate<Stat> allowed =
                         stat -> mayOpen(caller, stat, flags) && !isProtected(caller, name.directory(), stat);
                 try {
@@ -409,9 +409,9 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         };
     }
 
-    private void requireRoom(Caller caller) {
+    private void requireRoom(Caller caller, boolean isRoot) {
         try {
-            limit.requireRoom(openFiles.byHandle.size() + openDirectories.byHandle.size());
+            limit.requireRoom(openFiles.byHandle.size() + openDirectories.byHandle.size(), isRoot);
         } catch (ErrnoException full) {
             files.cancel(caller);
             throw full;
@@ -451,10 +451,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     private <T> T opening(Caller caller, long id, int rights, Need need, Function<Request, T> open) {
         Node node = cache.node(id);
-        // The mount's own commands open its directory.
-        if (id != ROOT) {
-            requireRoom(caller);
-        }
+        requireRoom(caller, id == ROOT);
         return withCurrentGroups(() -> arriving(caller, List.of(new End(node, rights)), need, (request, walk) -> {
             checks.requireOpenToday(caller, node);
             return open.apply(request);

@@ -10,6 +10,9 @@ public final class OpenLimit {
     /** An open file takes 3 KiB with its node, for which the cache drops other names. The rest is for buffers. */
     private static final int HEAP_BYTES_AN_OPEN = 4_608;
 
+    /** The mount's own commands open its directory. */
+    private static final int ROOT_RESERVE = 256;
+
     private final long opensMax;
     private final BiConsumer<String, Throwable> failures;
     private final AtomicBoolean reported = new AtomicBoolean();
@@ -20,8 +23,8 @@ public final class OpenLimit {
     }
 
     /** ENFILE unless one more fits. */
-    void requireRoom(int opens) {
-        if (opens < opensMax) {
+    void requireRoom(int opens, boolean isRoot) {
+        if (opens < opensMax + (isRoot ? ROOT_RESERVE : 0)) {
             return;
         }
         ErrnoException full = Errno.ENFILE.exception();

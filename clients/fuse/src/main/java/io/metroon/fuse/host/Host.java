@@ -16,6 +16,11 @@ import java.util.concurrent.TimeUnit;
 public interface Host {
     Clock clock();
 
+    /** The heap of this process, which may serve other mounts too. */
+    default long heapBytes() {
+        return Runtime.getRuntime().maxMemory();
+    }
+
     /** Only a hint, which saves lookups a round trip. {@code USES} is right for every call. */
     Intent intent(Caller caller, byte[] name);
 

@@ -193,6 +193,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
         /** Whether names may follow those that an earlier process has recorded. */
         private boolean interrupted;
 
+        /** Whether the last page had only names that were read before a cursor was lost. Those take no room. */
+        private boolean catchingUp;
+
         private int slot;
 
         /** The offset of the last record, and the hash of the names before it. */
@@ -390,7 +393,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
                     guard,
                     directory,
                     path -> remote.pages.sized(allowed -> {
-                        int limit = Math.min(allowed, pageLimit(freeBytes.get()));
+                        int limit = catchingUp ? allowed : Math.min(allowed, pageLimit(freeBytes.get()));
                         Page answer = null;
                         if (cursor != null) {
                             try {
@@ -417,6 +420,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
                                         .filter(item ->
                                                 done == null || item.name().compareTo(done) > 0)
                                         .toList();
+                        catchingUp = items.isEmpty() && cursor != null;
                         lastName = items.isEmpty()
                                 ? done
                                 : items.get(items.size() - 1).name();
