@@ -342,9 +342,8 @@ public final class OpenDirectories implements Operations.Directories<Request> {
             Reading again = new Reading(directory);
             long hash = 0;
             long left = dropped;
-            for (List<Item> page = again.first(Guard.NONE, cache.childCount(directory) <= Listing.FIRST.limit());
-                    ;
-                    page = again.next(Guard.NONE)) {
+            boolean isSmall = cache.childCount(directory) <= Listing.FIRST.limit();
+            for (List<Item> page = again.first(Guard.NONE, isSmall); ; page = again.next(Guard.NONE)) {
                 hash = hash(hash, page.subList(0, (int) Math.min(left, page.size())));
                 left -= page.size();
                 if (left <= 0 || again.cursor == null) {
