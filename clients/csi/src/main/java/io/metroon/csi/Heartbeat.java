@@ -26,6 +26,7 @@ final class Heartbeat {
     private final String label;
     private final CountDownLatch stopped = new CountDownLatch(1);
     private volatile long lease;
+    private volatile boolean tokenEnded;
 
     /** Takes the client over. */
     Heartbeat(MetroonClient client, String label) {
@@ -36,6 +37,13 @@ final class Heartbeat {
     /** The mount uses it too: it has found a node that answers. */
     MetroonClient client() {
         return client;
+    }
+
+    /** Takes a failure of its client. After ten refusals of the mount's requests, a node answers renewals only with 429 for a minute. */
+    void saw(Throwable failure) {
+        if (failure instanceof RefusedException refused && refused.is(ErrorCode.EAUTH)) {
+            tokenEnded = true;
+        }
     }
 
     static boolean isRecent(Lease lease) {
@@ -86,7 +94,8 @@ final class Heartbeat {
                 isNew = false;
                 pause = PERIOD;
             } catch (RuntimeException failed) {
-                if (failed instanceof RefusedException refused && refused.is(ErrorCode.EAUTH)) {
+                saw(failed);
+                if (tokenEnded) {
                     return isStoppedWithin(Duration.ZERO);
                 }
                 pause = RETRY;

@@ -247,7 +247,8 @@ final class ServedMount {
         new FsGroup(Objects.requireNonNull(running).client().blocking(), group).apply(staging.path(), withEntries);
     }
 
-    private void onFailure(String what, Throwable failure) {
+    private void onFailure(Heartbeat own, String what, Throwable failure) {
+        own.saw(failure);
         if (failure instanceof LostChangesException) {
             hasLostChanges = true;
         }
@@ -256,7 +257,8 @@ final class ServedMount {
 
     private Mount open(Opening opening) throws IOException {
         MountOptions options = new MountOptions(staging.options());
-        MetroonClient client = Objects.requireNonNull(heartbeat).client();
+        Heartbeat own = Objects.requireNonNull(heartbeat);
+        MetroonClient client = own.client();
         DiskCache disk = DiskCache.NONE;
         try {
             disk = Mount.diskCache(
@@ -268,7 +270,7 @@ final class ServedMount {
                     worker.label(staging.directory()),
                     worker.heapBytes(),
                     options.delegates,
-                    this::onFailure,
+                    (what, failure) -> onFailure(own, what, failure),
                     options.staleness,
                     disk);
             Mount mount = opening.open(client, settings.withNumericOwners(), options.traces);

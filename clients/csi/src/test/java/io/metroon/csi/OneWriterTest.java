@@ -207,8 +207,9 @@ class OneWriterTest {
             old.getOutputStream().close();
         }
         assertThat(old.waitFor()).isNotZero();
-        await().atMost(Duration.ofMinutes(1))
-                .until(() -> shell("LC_ALL=C stat -f a/pod 2>&1 | grep 'not connected'")
+        // So many refusals that the node answers the heartbeat with 429 for a minute.
+        await().atMost(Duration.ofSeconds(40))
+                .until(() -> shell("for i in $(seq 20); do LC_ALL=C stat -f a/pod; done 2>&1 | grep 'not connected'")
                                 .waitFor()
                         == 0);
         assertThat(driver.root.readString("/volumes/v/data/d/f")).isEqualTo("old\nnew\n");
