@@ -149,7 +149,8 @@ final class Device implements Channel {
 
         @Override
         public boolean send() throws IOException {
-            if (closed) {
+            // Also after a close: a notification may wait for this reply, and keeps the device open meanwhile.
+            if (!retained) {
                 return false;
             }
             if (Syscalls.write(descriptor, Pointer.nativeValue(memory), bytes.position()) >= 0) {
