@@ -344,8 +344,7 @@ public final class Mount {
         var unused = serving.pause(Duration.ofSeconds(1));
         Objects.requireNonNull(volume).abandon();
         connection().end();
-        serving.stopReading();
-        serving.close();
+        serving.abort();
     }
 
     private boolean isBroken() {
@@ -483,9 +482,10 @@ public final class Mount {
                 close();
             } finally {
                 if (isBroken()) {
-                    serving.stopReading();
+                    serving.abort();
+                } else {
+                    serving.close();
                 }
-                serving.close();
             }
         }
     }

@@ -3,6 +3,8 @@ package io.metroon.fuse.kernel;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** The connection to the kernel, which carries whole messages. Thread-safe. */
 interface Channel {
@@ -30,6 +32,14 @@ interface Channel {
 
     default void startReceiving() throws IOException {}
 
-    /** Nothing is sent from now on. */
+    /**
+     * Closes it although slots are in use, and so ends the connection unless another process holds that too.
+     *
+     * <p>A notification keeps the connection open while it waits for a program's lock, and the program holds that until its request is answered.
+     * So while one is under way, this refuses the {@code unanswered} requests and all that are not read yet.
+     */
+    default void abort(BooleanSupplier isNotifying, Supplier<List<Long>> unanswered) throws IOException {}
+
+    /** Nothing is received from now on, and new slots send nothing. */
     default void close() {}
 }

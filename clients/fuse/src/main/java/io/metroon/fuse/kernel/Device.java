@@ -12,6 +12,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /**
  * A descriptor of {@code /dev/fuse}. Not a {@code FileChannel}: that would let one thread at a time read or write, and an
@@ -22,6 +26,10 @@ final class Device implements Channel {
     static final int O_NONBLOCK = 04000;
     /** The JVM handles it, and does nothing. */
     private static final int SIGPIPE = 13;
+
+    private static final int O_RDWR = 2;
+    private static final int O_CLOEXEC = 02000000;
+    private static final long ABORT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
 
     final int descriptor;
 
@@ -57,6 +65,38 @@ final class Device implements Channel {
     public void startReceiving() throws IOException {
         Syscalls.call("fcntl", descriptor, F_SETFL, 0);
         stopped = false;
+    }
+
+    @Override
+    public void abort(BooleanSupplier isNotifying, Supplier<List<Long>> unanswered) throws IOException {
+        try (NativeSlot slot = new NativeSlot(new Memory(Session.SLOT_BYTES))) {
+            if (!slot.retained) {
+                return;
+            }
+            stopReceiving();
+            close();
+            while (isNotifying.getAsBoolean()) {
+                for (long request : unanswered.get()) {
+                    slot.refuse(request);
+                }
+                if (slot.read()) {
+                    slot.refuse(Header.of(slot.bytes).unique());
+                } else {
+                    LockSupport.parkNanos(ABORT_POLL_NANOS);
+                }
+            }
+            disconnect();
+        }
+    }
+
+    /** Closes the device and keeps its number in use, since a slot can be held for as long as its request waits for the cluster. */
+    private void disconnect() throws IOException {
+        int nothing = Syscalls.call("open", "/dev/null", O_RDWR | O_CLOEXEC);
+        try {
+            Syscalls.call("dup3", nothing, descriptor, O_CLOEXEC);
+        } finally {
+            Syscalls.close(nothing);
+        }
     }
 
     @Override
@@ -130,13 +170,11 @@ final class Device implements Channel {
                 if (stopped) {
                     throw new InterruptedIOException();
                 }
-                long length = Syscalls.read(descriptor, Pointer.nativeValue(memory), bytes.capacity());
-                if (length >= 0) {
-                    bytes.clear().limit((int) length);
+                if (read()) {
                     return true;
                 }
                 int error = Native.getLastError();
-                if (error == Errno.ENODEV.number) {
+                if (closed || error == Errno.ENODEV.number) {
                     return false;
                 }
                 // ENOENT: the program was killed before its request could be read.
@@ -145,6 +183,18 @@ final class Device implements Channel {
                 }
             }
             return false;
+        }
+
+        private boolean read() {
+            long length = Syscalls.read(descriptor, Pointer.nativeValue(memory), bytes.capacity());
+            bytes.clear().limit((int) Math.max(0, length));
+            return length > 0;
+        }
+
+        /** The kernel ignores it if the request has an answer, or needs none. */
+        private void refuse(long request) {
+            Replies.error(bytes, request, Errno.ENOTCONN);
+            Syscalls.write(descriptor, Pointer.nativeValue(memory), bytes.position());
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.metroon.fuse.kernel;
 
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
@@ -122,6 +123,11 @@ final class Interrupts {
         Call call = new Call(header);
         calls.put(header.unique(), call);
         return call;
+    }
+
+    /** The numbers of the requests that have no answer yet. */
+    List<Long> unanswered() {
+        return List.copyOf(calls.keySet());
     }
 
     /** The program of a request has a signal. False if the request is answered, or another thread has just read it. */

@@ -21,6 +21,10 @@ final class Pause {
 
     @GuardedBy("this") private boolean on;
 
+    @GuardedBy("this") private int notifying;
+
+    @GuardedBy("this") private boolean refusing;
+
     /** A thread that serves requests. The pause waits for these, so their notifications pass. */
     static final class Worker extends Thread {
         Worker(Runnable task) {
@@ -32,15 +36,40 @@ final class Pause {
     /** Runs something that may wait for the kernel, but not during a pause. */
     void outside(Runnable notification) {
         if (Thread.currentThread() instanceof Worker) {
-            notification.run();
+            send(notification);
             return;
         }
         notifications.acquireUninterruptibly();
         try {
-            notification.run();
+            send(notification);
         } finally {
             notifications.release();
         }
+    }
+
+    private void send(Runnable notification) {
+        synchronized (this) {
+            if (refusing) {
+                return;
+            }
+            notifying++;
+        }
+        try {
+            notification.run();
+        } finally {
+            synchronized (this) {
+                notifying--;
+            }
+        }
+    }
+
+    /** Drops all further notifications. */
+    synchronized void refuseNotifications() {
+        refusing = true;
+    }
+
+    synchronized boolean isNotifying() {
+        return notifying > 0;
     }
 
     /** False if a notification has not ended in time. */

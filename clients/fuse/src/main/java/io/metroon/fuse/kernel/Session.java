@@ -223,9 +223,14 @@ public final class Session {
         }
     }
 
-    /** Wakes the readers of a broken session. They would hold the device open, and programs would wait instead of getting errors. */
-    public void stopReading() throws IOException {
-        channel.stopReceiving();
+    /** Ends a session that programs may still use: they get ENOTCONN, also for the requests that are being served. Idempotent. */
+    public void abort() throws IOException {
+        pause.refuseNotifications();
+        try {
+            channel.abort(pause::isNotifying, interrupts::unanswered);
+        } finally {
+            close();
+        }
     }
 
     /** Frees the threads and the descriptor of a session that has ended, is paused or has never served. */
