@@ -713,9 +713,6 @@ public final class OpenFiles implements AutoCloseable {
                 }
             }
             leases.tick();
-            if (!leases.isActive()) {
-                budget.dropSpares();
-            }
         }
         holdDue();
     }

@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -36,8 +37,11 @@ final class WriteBuffer {
         final int pieceBytes;
 
         private final long limit;
-        /** Arrays of full ranges that are stored. New ones would live just long enough to keep the garbage collector copying them. */
-        private final Deque<byte[]> spare = new ArrayDeque<>();
+        /**
+         * Arrays of full ranges that are stored. New ones would live just long enough to be promoted, and then need a full collection. They are
+         * weakly reachable, so they don't count as used. An array is made only when there is none, so they are never more than fit at once.
+         */
+        private final Deque<WeakReference<byte[]>> spare = new ArrayDeque<>();
 
         private long used;
 
@@ -60,22 +64,25 @@ final class WriteBuffer {
         /** Offers the array of a released range that the cluster has stored, so that no attempt to send it counts any more. */
         void reuse(Range range) {
             if (range.bytes.length == runBytes) {
-                spare.push(range.bytes);
+                spare.push(new WeakReference<>(range.bytes));
             }
-        }
-
-        void dropSpares() {
-            spare.clear();
         }
 
         private void grow(Range range, int capacity) {
-            byte[] larger = capacity == runBytes && !spare.isEmpty() ? spare.pop() : new byte[capacity];
+            byte[] larger = capacity == runBytes ? takeRun() : new byte[capacity];
             System.arraycopy(range.bytes, 0, larger, 0, range.length);
             used += capacity - range.bytes.length;
             range.bytes = larger;
-            while (!spare.isEmpty() && used + (long) spare.size() * runBytes > limit) {
-                spare.pop();
+        }
+
+        private byte[] takeRun() {
+            while (!spare.isEmpty()) {
+                byte[] array = spare.pop().get();
+                if (array != null) {
+                    return array;
+                }
             }
+            return new byte[runBytes];
         }
 
         long used() {
