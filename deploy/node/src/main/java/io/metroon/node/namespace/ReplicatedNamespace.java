@@ -49,7 +49,9 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -69,6 +71,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final Recalls recalls;
     private final boolean isNew;
     private final LongConsumer onCommitted;
+    private final Semaphore earlyReader = new Semaphore(1);
     private final LongAdder withoutEntries = new LongAdder();
     private final FailedCommands failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""));
     private volatile @Nullable Replica<RevisionedReply> replica;
@@ -209,6 +212,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public CompletionStage<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
         Read read = new Read(
+                () -> namespace.shortRead(mode).areShort(List.of(query)),
                 () -> namespace.shortRead(mode).of(query),
                 () -> CompletableFuture.supplyAsync(() -> namespace.query(query, mode), readers));
         return recalls.read(left -> read(read, mode, left), timeout);
@@ -216,14 +220,18 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public CompletionStage<RevisionedReply> query(List<Query> queries, ReadMode mode, Duration timeout) {
-        Read read =
-                new Read(() -> namespace.shortRead(mode).of(queries), () -> namespace.query(queries, mode, readers));
+        Read read = new Read(
+                () -> namespace.shortRead(mode).areShort(queries),
+                () -> namespace.shortRead(mode).of(queries),
+                () -> namespace.query(queries, mode, readers));
         return recalls.read(left -> read(read, mode, left), timeout);
     }
 
     /** The two ways to evaluate a read: on the calling thread if that needs no disk and little time, and on a query thread. */
     private record Read(
-            Supplier<Optional<RevisionedReply>> atOnce, Supplier<CompletableFuture<RevisionedReply>> byReader) {}
+            BooleanSupplier isShort,
+            Supplier<Optional<RevisionedReply>> atOnce,
+            Supplier<CompletableFuture<RevisionedReply>> byReader) {}
 
     private CompletionStage<RevisionedReply> read(Read read, ReadMode mode, Duration timeout) {
         Replica<RevisionedReply> serving = replica;
@@ -254,8 +262,8 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
      * Evaluates a read once the state is fresh enough, and repeats it if that no longer held at the end: a permit that
      * rests on a clock may expire while the read waits for a thread or a page.
      *
-     * <p>An event loop evaluates a short read itself, while the permit is on its way. That answer counts if its state turns out to be
-     * fresh enough: it is a state of the log, and was current after the read began.
+     * <p>A short read is evaluated while the permit is on its way: by the event loop itself if its rows are on the heap. That answer counts if
+     * its state turns out to be fresh enough: it is a state of the log, and was current after the read began.
      */
     private CompletableFuture<RevisionedReply> evaluate(
             Replica<RevisionedReply> serving, Read read, ReadLevel level, long deadline) {
@@ -267,10 +275,27 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         // After the call, and so after this thread's turn that asks for the permit.
         // Within it, a caller that reads in a loop would also nest without bound.
         return CompletableFuture.supplyAsync(read.atOnce(), task -> caller.runOnContext(later -> task.run()))
+                .thenCompose(early -> early.isPresent() || permit.isDone()
+                        ? CompletableFuture.completedFuture(early)
+                        : earlyByReader(serving, read))
                 .thenCompose(early -> permit.thenCompose(position ->
                         early.isPresent() && early.get().revision() >= position.slot() && position.stillHolds()
                                 ? CompletableFuture.completedFuture(early.get())
                                 : byReader(serving, read, level, deadline, position)));
+    }
+
+    /**
+     * Empty if the read has to wait for its permit. One at a time, since busy query threads have no time for answers that may not count. A
+     * failure doesn't count either: it may be that of an outdated state.
+     */
+    private CompletableFuture<Optional<RevisionedReply>> earlyByReader(Replica<RevisionedReply> serving, Read read) {
+        if (!read.isShort().getAsBoolean() || !earlyReader.tryAcquire()) {
+            return CompletableFuture.completedFuture(Optional.empty());
+        }
+        return evaluate(serving, read.byReader()).handle((answer, failure) -> {
+            earlyReader.release();
+            return Optional.ofNullable(answer);
+        });
     }
 
     private CompletableFuture<RevisionedReply> byReader(

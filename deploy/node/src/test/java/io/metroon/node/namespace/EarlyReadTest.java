@@ -13,6 +13,7 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
@@ -28,7 +29,9 @@ import io.metroon.replica.disk.RealDisk;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -36,18 +39,24 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** An event loop evaluates a short read before it has the permit. */
+/** A short read is evaluated before it has the permit. */
 class EarlyReadTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Vertx vertx = Vertx.vertx();
     private final Vertx callers = Vertx.vertx();
     private final AtomicInteger readerTasks = new AtomicInteger();
+    private final Queue<Runnable> heldTasks = new ConcurrentLinkedQueue<>();
+    private volatile boolean holdsTasks;
     private final ReplicatedNamespace service = new ReplicatedNamespace(
             new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT),
             task -> {
                 readerTasks.incrementAndGet();
-                task.run();
+                if (holdsTasks) {
+                    heldTasks.add(task);
+                } else {
+                    task.run();
+                }
             },
             nanos -> {});
 
@@ -99,6 +108,49 @@ class EarlyReadTest {
 
         assertThat(waiting.get().reply()).isInstanceOf(Reply.Stated.class);
         replica.shutdown().get();
+    }
+
+    @Test
+    void aQueryThread_takesOneEarlyThatIsTooMuchForAnEventLoop_andItsAnswerCountsOnlyIfFreshEnough() throws Exception {
+        Replica<RevisionedReply> replica = start(1);
+        String deep = "/d".repeat(300);
+        Command mkdirs = new Command.Create(
+                FilePath.parse(deep),
+                EntryType.DIRECTORY,
+                null,
+                true,
+                Attributes.NONE,
+                Command.IfExists.REFUSE,
+                Condition.NONE);
+        service.execute(mkdirs, null, PATIENCE).toCompletableFuture().get();
+
+        CompletableFuture<RevisionedReply> outdated = heldStat(deep + "/first");
+        heldTasks.remove().run();
+        create(deep + "/first");
+        assertThat(outdated.get().reply()).isInstanceOf(Reply.Stated.class);
+        assertThat(readerTasks).hasValue(2);
+
+        CompletableFuture<RevisionedReply> early = heldStat(deep + "/second");
+        CompletableFuture<RevisionedReply> beside = statOfNextRevision(deep + "/second");
+        create(deep + "/second");
+        assertThat(beside.get().reply()).isInstanceOf(Reply.Stated.class);
+        heldTasks.remove().run();
+        assertThat(early.get().reply()).isInstanceOf(Reply.Stated.class);
+        assertThat(readerTasks).as("each was evaluated once").hasValue(4);
+        replica.shutdown().get();
+    }
+
+    /** Returns once a query thread has the read, which still waits for its permit. */
+    private CompletableFuture<RevisionedReply> heldStat(String path) throws Exception {
+        holdsTasks = true;
+        CompletableFuture<RevisionedReply> answer = statOfNextRevision(path);
+        await().atMost(PATIENCE).until(() -> heldTasks.size() == 1);
+        holdsTasks = false;
+        return answer;
+    }
+
+    private CompletableFuture<RevisionedReply> statOfNextRevision(String path) throws Exception {
+        return stat(path, new ReadMode.AtLeast(service.revision() + 1));
     }
 
     @Test

@@ -42,7 +42,7 @@ public record ShortRead(
     }
 
     private Optional<List<RevisionedReply>> replies(List<Query> queries) {
-        if (queries.size() > QUERIES_MAX || !areShort(queries)) {
+        if (!areShort(queries)) {
             return Optional.empty();
         }
         try {
@@ -63,7 +63,11 @@ public record ShortRead(
         }
     }
 
-    private boolean areShort(List<Query> queries) {
+    /** Whether queries are few and of these kinds, wherever their rows are. Answering them in vain costs little, and has no effect. */
+    public boolean areShort(List<Query> queries) {
+        if (queries.size() > QUERIES_MAX) {
+            return false;
+        }
         for (Query query : queries) {
             if (!isShort(query instanceof Query.As as ? as.query() : query)) {
                 return false;
