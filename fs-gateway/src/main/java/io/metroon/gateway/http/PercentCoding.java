@@ -4,7 +4,7 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
-import java.io.ByteArrayOutputStream;
+import java.util.Arrays;
 import java.util.HexFormat;
 
 /** Strict percent-encoding of bytes (RFC 3986, 2.1). */
@@ -22,19 +22,16 @@ public final class PercentCoding {
      * @throws RefusedException {@link ErrorCode#EINVAL} for a broken escape or a character above 255
      */
     public static byte[] decode(String text) {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream(text.length());
+        byte[] bytes = new byte[text.length()];
+        int length = 0;
         int at = 0;
         while (at < text.length()) {
             char character = text.charAt(at);
-            if (character == '%') {
-                bytes.write(escapeAt(text, at));
-                at += 3;
-            } else {
-                bytes.write(byteOf(character));
-                at++;
-            }
+            boolean isEscape = character == '%';
+            bytes[length++] = (byte) (isEscape ? escapeAt(text, at) : byteOf(character));
+            at += isEscape ? 3 : 1;
         }
-        return bytes.toByteArray();
+        return length == bytes.length ? bytes : Arrays.copyOf(bytes, length);
     }
 
     private static int byteOf(char character) {

@@ -4,7 +4,6 @@ import io.metroon.namespace.model.EntryType;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +11,6 @@ import org.jspecify.annotations.Nullable;
  * percent-decoded once, with {@code +} for a space.
  */
 public final class QueryParameters {
-    private static final Pattern DIGITS = Pattern.compile("\\d{1,16}");
     private static final QueryParameters NONE = new QueryParameters(Map.of());
 
     private final Map<String, byte[]> values;
@@ -102,7 +100,7 @@ public final class QueryParameters {
         if (text == null) {
             return byDefault;
         }
-        int value = text.matches("\\d{1,9}") ? Integer.parseInt(text) : -1;
+        int value = (int) Digits.parse(text, 9);
         if (value < least || value > most) {
             throw HttpErrors.invalid(
                     "query parameter \"" + name + "\" must be an integer from " + least + " to " + most);
@@ -116,19 +114,21 @@ public final class QueryParameters {
         if (text == null) {
             return null;
         }
-        if (!DIGITS.matcher(text).matches() || Long.parseLong(text) >> 53 != 0) {
+        long value = Digits.parse(text, 16);
+        if (value >> 53 != 0) {
             throw HttpErrors.invalid("query parameter \"" + name + "\" must be an integer from 0 to 2^53 - 1");
         }
-        return Long.parseLong(text);
+        return value;
     }
 
     /** The parameter {@code cursor} of a listing that is ordered by a number; 0 for the first page. */
     public long numericCursor() {
         String cursor = text("cursor");
-        if (cursor != null && !cursor.matches("[0-9]{1,18}")) {
+        long value = cursor == null ? 0 : Digits.parse(cursor, 18);
+        if (value < 0) {
             throw HttpErrors.invalid("invalid cursor; list again without one");
         }
-        return cursor == null ? 0 : Long.parseLong(cursor);
+        return value;
     }
 
     /** The value as an entry type; a file if the parameter is missing. */

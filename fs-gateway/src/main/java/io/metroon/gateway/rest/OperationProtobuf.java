@@ -109,7 +109,7 @@ final class OperationProtobuf {
 
     /** Refuses fields that this version doesn't know: without them it would be another operation. */
     private static void requireKnown(Message message, int index) {
-        if (!message.getUnknownFields().asMap().isEmpty()) {
+        if (!message.getUnknownFields().isEmpty()) {
             throw HttpErrors.invalid("operation " + index + " has the unknown field "
                     + message.getUnknownFields().asMap().keySet().iterator().next() + " in "
                     + message.getDescriptorForType().getFullName());

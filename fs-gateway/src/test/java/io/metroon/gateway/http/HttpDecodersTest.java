@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import io.metroon.gateway.facade.ContentDigest;
+import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.testing.DecoderContract;
 import io.vertx.core.MultiMap;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What all façades decode of the head of a request. */
 class HttpDecodersTest extends DecoderContract {
@@ -24,6 +28,7 @@ class HttpDecodersTest extends DecoderContract {
         return List.of(
                 text("a path", path -> PathDecoder.decode('/' + path), "a/b%20c/", "caf%E9"),
                 text("a query", HttpDecodersTest::query, "limit=10&glob=%2A.txt&follow", "type=symlink&target=%FF"),
+                text("an anchor", anchor -> Anchors.add(FilePath.ROOT, anchor), "inode:0:1:7:9", "handle:3:4"),
                 text("Range", range -> ByteRange.parse(range, 100), "bytes=0-1", "bytes=-5", "bytes = 7 -"),
                 text(
                         "Idempotency-Key",
@@ -65,6 +70,43 @@ class HttpDecodersTest extends DecoderContract {
         parameters.integer("limit", 1, 10_000, 100);
         parameters.flag("follow", true);
         parameters.entryType("type");
+    }
+
+    @Test
+    void anAnchor_hasUpToFourNumbers() {
+        FilePath path = FilePath.parse("/a/b");
+        assertThat(Anchors.add(path, "inode:2:5").anchor()).isEqualTo(new Anchor.Inode(2, 5));
+        assertThat(Anchors.add(path, "inode:1:5:7").anchor()).isEqualTo(new Anchor.Inode(1, 5, 7));
+        assertThat(Anchors.add(path, "inode:01:5:0:9007199254740991").anchor())
+                .isEqualTo(new Anchor.Inode(1, 5, 0, (1L << 53) - 1));
+        assertThat(Anchors.add(path, "handle:3:4").anchor()).isEqualTo(new Anchor.Handle(3, 4));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "",
+                "inode:1",
+                "inode:1:5:",
+                "inode:1:+5",
+                "inode:1:-5",
+                "inode:1:\u0665",
+                "inode:00001:5",
+                "inode:1:12345678901234567",
+                "inode:1:5:0:0:0",
+                "handle:3:4:5",
+                "Handle:3:4"
+            })
+    void anyOtherAnchor_isRefused(String anchor) {
+        assertThatExceptionOfType(ProblemException.class).isThrownBy(() -> Anchors.add(FilePath.parse("/a"), anchor));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "-1", "%2B1", "1e3", "%D9%A5", "9007199254740992", "99999999999999999999"})
+    void aCount_hasOnlyDigits_andFitsIntoJson(String count) {
+        assertThat(QueryParameters.parse("n=9007199254740991").count("n")).isEqualTo((1L << 53) - 1);
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> QueryParameters.parse("n=" + count).count("n"));
     }
 
     @Test
