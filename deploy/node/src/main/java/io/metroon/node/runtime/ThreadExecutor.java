@@ -61,19 +61,28 @@ public final class ThreadExecutor implements SerialExecutor, AutoCloseable {
     }
 
     private void run() {
-        while (!closed || !tasks.isEmpty()) {
-            Runnable task = tasks.poll();
-            if (Thread.interrupted()) {
-                // It would close the files of the next task, and keep this thread from sleeping.
-                LOG.warn("{} was interrupted, and continues", thread.getName());
-            }
-            if (task == null) {
-                park();
-            } else {
-                waiting.decrementAndGet();
-                runOne(task);
-            }
+        while (step()) {
+            // A method that is called once is interpreted until its loop has run 60,000 times.
         }
+    }
+
+    /** Runs a task or waits for one. False when the thread is to end. */
+    private boolean step() {
+        if (closed && tasks.isEmpty()) {
+            return false;
+        }
+        Runnable task = tasks.poll();
+        if (Thread.interrupted()) {
+            // It would close the files of the next task, and keep this thread from sleeping.
+            LOG.warn("{} was interrupted, and continues", thread.getName());
+        }
+        if (task == null) {
+            park();
+        } else {
+            waiting.decrementAndGet();
+            runOne(task);
+        }
+        return true;
     }
 
     private void park() {
