@@ -111,6 +111,27 @@ class MountCallsTest {
                 .hasMessage("ENFILE");
     }
 
+    /** These attributes alone would take half of the heap, and the mount keeps them twice. */
+    @Tag("full")
+    @Test
+    void openFilesWithLargeAttributes_getEnfileSooner() {
+        Attributes large = Attributes.NONE.xattr("user.fork", Octets.of(new byte[60_000]));
+        List<String> names = IntStream.range(0, 550).mapToObj(i -> "f" + i).toList();
+        for (String name : names) {
+            rest.createFile("/" + name);
+            rest.setAttributes("/" + name, large);
+        }
+        List<Descriptor> open = new ArrayList<>();
+        // Further opens of a file share its attributes.
+        names.forEach(name -> open.add(kernel.open(ROOT, "f0", ModelKernel.O_RDONLY)));
+
+        assertThatThrownBy(() -> names.forEach(name -> open.add(kernel.open(ROOT, name, ModelKernel.O_RDONLY))))
+                .hasMessage("ENFILE");
+
+        open.forEach(kernel::close);
+        names.subList(0, 300).forEach(name -> kernel.open(ROOT, name, ModelKernel.O_RDONLY));
+    }
+
     @Test
     void theRightsOfALocalUser_costNoRoundTrip() throws IOException {
         rest.createDirectories("/d/e");

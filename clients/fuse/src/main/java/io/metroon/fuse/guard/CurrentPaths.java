@@ -35,9 +35,6 @@ import io.metroon.fuse.plain.Remote;
 import io.metroon.fuse.plain.Request;
 import java.nio.file.Files;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -73,33 +70,8 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     private final Reasons reasons;
     private final Identity identity;
     private final OpenLimit limit;
-    private final OpenNodes openFiles = new OpenNodes();
-    private final OpenNodes openDirectories = new OpenNodes();
-
-    /** The nodes of which programs have descriptors. */
-    private static final class OpenNodes {
-        private final Map<Long, Long> byHandle = new ConcurrentHashMap<>();
-        private final Map<Long, Integer> counts = new ConcurrentHashMap<>();
-
-        void add(long handle, long node) {
-            byHandle.put(handle, node);
-            counts.merge(node, 1, Integer::sum);
-        }
-
-        Created add(Created file) {
-            add(file.opened().handle(), file.entry().node());
-            return file;
-        }
-
-        void remove(long handle) {
-            Optional.ofNullable(byHandle.remove(handle))
-                    .ifPresent(node -> counts.computeIfPresent(node, (same, count) -> count == 1 ? null : count - 1));
-        }
-
-        boolean contain(Node node) {
-            return counts.containsKey(node.id);
-        }
-    }
+    private final OpenNodes openFiles;
+    private final OpenNodes openDirectories;
 
     public CurrentPaths(
             Operations<Request> next,
@@ -122,6 +94,8 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         this.periods = periods;
         this.host = host;
         cache = inodes.cache();
+        openFiles = new OpenNodes(cache);
+        openDirectories = new OpenNodes(cache);
         remote = inodes.remote();
         walks = new SecondWalks(cache, periods);
     }
@@ -411,7 +385,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     private void requireRoom(Caller caller, boolean isRoot) {
         try {
-            limit.requireRoom(openFiles.byHandle.size() + openDirectories.byHandle.size(), isRoot);
+            limit.requireRoom(openFiles.heapBytes() + openDirectories.heapBytes(), isRoot);
         } catch (ErrnoException full) {
             files.cancel(caller);
             throw full;
