@@ -40,6 +40,10 @@ final class Device implements Channel {
     @GuardedBy("this") private int slots;
 
     private volatile boolean stopped;
+
+    /** Set before {@link #closed}: the readers end. */
+    private volatile boolean ending;
+
     private volatile boolean closed;
 
     Device(int descriptor) {
@@ -73,8 +77,9 @@ final class Device implements Channel {
             if (!slot.retained) {
                 return;
             }
+            // Not closed yet: a request that is handed to another thread still needs a slot for its answer.
+            ending = true;
             stopReceiving();
-            close();
             while (isNotifying.getAsBoolean()) {
                 for (long request : unanswered.get()) {
                     slot.refuse(request);
@@ -85,6 +90,7 @@ final class Device implements Channel {
                     LockSupport.parkNanos(ABORT_POLL_NANOS);
                 }
             }
+            close();
             disconnect();
         }
     }
@@ -101,6 +107,7 @@ final class Device implements Channel {
 
     @Override
     public synchronized void close() {
+        ending = true;
         if (!closed && slots == 0) {
             Syscalls.close(descriptor);
         }
@@ -166,7 +173,7 @@ final class Device implements Channel {
             if (receiver == 0 && retained) {
                 receiver = addReceiver();
             }
-            while (!closed) {
+            while (!ending) {
                 if (stopped) {
                     throw new InterruptedIOException();
                 }
@@ -174,7 +181,7 @@ final class Device implements Channel {
                     return true;
                 }
                 int error = Native.getLastError();
-                if (closed || error == Errno.ENODEV.number) {
+                if (ending || error == Errno.ENODEV.number) {
                     return false;
                 }
                 // ENOENT: the program was killed before its request could be read.
