@@ -16,11 +16,11 @@ import java.util.function.ToLongFunction;
 /**
  * The heap that one request holds. Thread-safe.
  *
- * <p>The size of an answer is known only when it is made. So it is charged at once, on the thread that made it, and what nobody has
- * charged is one answer for each such thread. If there is no room, the answer to a read is dropped, and the read is repeated when its size
- * is free. The answer to a change can't be made again, so it may overdraw the budget a little. Batches of reads are answered in turns, and
- * changes are applied many at a time, so these reserve the most that they can take before they begin. A limited number of small changes
- * skips that, which keeps creates cheap and lets them pass when the node is full.
+ * <p>The size of an answer is known only when it is made. So it is charged at once, on the thread that made it, and what nobody has charged is
+ * one answer for each such thread, and the few that a node keeps while it waits for their permits. If there is no room, the answer to a read is
+ * dropped, and the read is repeated when its size is free. The answer to a change can't be made again, so it may overdraw the budget a little.
+ * Batches of reads are answered in turns, and changes are applied many at a time, so these reserve the most that they can take before they
+ * begin. A limited number of small changes skips that, which keeps creates cheap and lets them pass when the node is full.
  *
  * <p>Bodies and answers have separate budgets, so that requests with a body don't wait for each other's memory. Every wait has a timeout,
  * and ends with 503. The answers of one request replace each other, unless it {@link #keep keeps} them.

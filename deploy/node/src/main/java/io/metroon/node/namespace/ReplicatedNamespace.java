@@ -49,7 +49,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -71,7 +70,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final Recalls recalls;
     private final boolean isNew;
     private final LongConsumer onCommitted;
-    private final Semaphore earlyReader = new Semaphore(1);
+    private final EarlyAnswers earlyAnswers = new EarlyAnswers();
     private final LongAdder withoutEntries = new LongAdder();
     private final FailedCommands failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""));
     private volatile @Nullable Replica<RevisionedReply> replica;
@@ -274,28 +273,17 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
         }
         // After the call, and so after this thread's turn that asks for the permit.
         // Within it, a caller that reads in a loop would also nest without bound.
-        return CompletableFuture.supplyAsync(read.atOnce(), task -> caller.runOnContext(later -> task.run()))
-                .thenCompose(early -> early.isPresent() || permit.isDone()
-                        ? CompletableFuture.completedFuture(early)
-                        : earlyByReader(serving, read))
-                .thenCompose(early -> permit.thenCompose(position ->
-                        early.isPresent() && early.get().revision() >= position.slot() && position.stillHolds()
-                                ? CompletableFuture.completedFuture(early.get())
-                                : byReader(serving, read, level, deadline, position)));
-    }
-
-    /**
-     * Empty if the read has to wait for its permit. One at a time, since busy query threads have no time for answers that may not count. A
-     * failure doesn't count either: it may be that of an outdated state.
-     */
-    private CompletableFuture<Optional<RevisionedReply>> earlyByReader(Replica<RevisionedReply> serving, Read read) {
-        if (!read.isShort().getAsBoolean() || !earlyReader.tryAcquire()) {
-            return CompletableFuture.completedFuture(Optional.empty());
-        }
-        return evaluate(serving, read.byReader()).handle((answer, failure) -> {
-            earlyReader.release();
-            return Optional.ofNullable(answer);
-        });
+        CompletableFuture<Optional<RevisionedReply>> evaluated = CompletableFuture.supplyAsync(
+                        read.atOnce(), task -> caller.runOnContext(later -> task.run()))
+                .thenCompose(early ->
+                        early.isPresent() || permit.isDone() || !read.isShort().getAsBoolean()
+                                ? CompletableFuture.completedFuture(early)
+                                : earlyAnswers.byReader(() -> evaluate(serving, read.byReader())))
+                .thenApply(early -> early.filter(answer -> earlyAnswers.keep(answer, permit)));
+        return permit.thenCompose(position -> evaluated.thenCompose(
+                early -> early.isPresent() && early.get().revision() >= position.slot() && position.stillHolds()
+                        ? CompletableFuture.completedFuture(early.get())
+                        : byReader(serving, read, level, deadline, position)));
     }
 
     private CompletableFuture<RevisionedReply> byReader(

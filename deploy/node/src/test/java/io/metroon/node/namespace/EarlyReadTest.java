@@ -113,16 +113,7 @@ class EarlyReadTest {
     @Test
     void aQueryThread_takesOneEarlyThatIsTooMuchForAnEventLoop_andItsAnswerCountsOnlyIfFreshEnough() throws Exception {
         Replica<RevisionedReply> replica = start(1);
-        String deep = "/d".repeat(300);
-        Command mkdirs = new Command.Create(
-                FilePath.parse(deep),
-                EntryType.DIRECTORY,
-                null,
-                true,
-                Attributes.NONE,
-                Command.IfExists.REFUSE,
-                Condition.NONE);
-        service.execute(mkdirs, null, PATIENCE).toCompletableFuture().get();
+        String deep = createDeepDirectory();
 
         CompletableFuture<RevisionedReply> outdated = heldStat(deep + "/first");
         heldTasks.remove().run();
@@ -138,6 +129,62 @@ class EarlyReadTest {
         assertThat(early.get().reply()).isInstanceOf(Reply.Stated.class);
         assertThat(readerTasks).as("each was evaluated once").hasValue(4);
         replica.shutdown().get();
+    }
+
+    @Test
+    void theAnswersThatWaitForPermits_areBoundedInBytes() throws Exception {
+        Replica<RevisionedReply> replica = start(1);
+        byte[] content = new byte[Limits.DEFAULT.contentBytesMax()];
+        FilePath path = FilePath.parse("/file");
+        service.execute(new Command.PutContent(path, content, Attributes.NONE, Condition.NONE), null, PATIENCE)
+                .toCompletableFuture()
+                .get();
+        EarlyAnswers answers = new EarlyAnswers();
+        RevisionedReply answer = service.query(new Query.GetContent(path), new ReadMode.Stale(), PATIENCE)
+                .toCompletableFuture()
+                .get();
+        CompletableFuture<Void> permit = new CompletableFuture<>();
+
+        long kept = IntStream.range(0, 1_000)
+                .filter(read -> answers.keep(answer, permit))
+                .count();
+
+        assertThat(kept * content.length)
+                .isBetween(EarlyAnswers.KEPT_BYTES_MAX / 2L, (long) EarlyAnswers.KEPT_BYTES_MAX);
+        assertThat(answers.keep(answer, new CompletableFuture<>())).isFalse();
+        permit.cancel(false);
+        assertThat(answers.keep(answer, new CompletableFuture<>())).isTrue();
+        replica.shutdown().get();
+    }
+
+    @Test
+    void aReadWithoutAPermit_failsInTime_alsoIfItsQueryThreadHangs() throws Exception {
+        Replica<RevisionedReply> replica = start(1);
+        String deep = createDeepDirectory();
+        holdsTasks = true;
+
+        CompletableFuture<RevisionedReply> answer = stat(deep, new ReadMode.AtLeast(1_000), Duration.ofSeconds(1));
+
+        assertThat(answer)
+                .failsWithin(PATIENCE)
+                .withThrowableOfType(ExecutionException.class)
+                .withCauseInstanceOf(ServiceException.class);
+        replica.shutdown().get();
+    }
+
+    /** Its path has more rows than an event loop reads. */
+    private String createDeepDirectory() throws Exception {
+        String deep = "/d".repeat(300);
+        Command mkdirs = new Command.Create(
+                FilePath.parse(deep),
+                EntryType.DIRECTORY,
+                null,
+                true,
+                Attributes.NONE,
+                Command.IfExists.REFUSE,
+                Condition.NONE);
+        service.execute(mkdirs, null, PATIENCE).toCompletableFuture().get();
+        return deep;
     }
 
     /** Returns once a query thread has the read, which still waits for its permit. */
@@ -178,12 +225,16 @@ class EarlyReadTest {
         return service.execute(put, null, PATIENCE).toCompletableFuture().get().revision();
     }
 
-    /** Returns once an event loop has begun the read. */
     private CompletableFuture<RevisionedReply> stat(String path, ReadMode mode) throws Exception {
+        return stat(path, mode, PATIENCE);
+    }
+
+    /** Returns once an event loop has begun the read. */
+    private CompletableFuture<RevisionedReply> stat(String path, ReadMode mode, Duration timeout) throws Exception {
         Query query = new Query.GetStat(FilePath.parse(path), true, false);
         CompletableFuture<CompletableFuture<RevisionedReply>> begun = new CompletableFuture<>();
         callers.runOnContext(
-                ignored -> begun.complete(service.query(query, mode, PATIENCE).toCompletableFuture()));
+                ignored -> begun.complete(service.query(query, mode, timeout).toCompletableFuture()));
         return begun.get();
     }
 }
