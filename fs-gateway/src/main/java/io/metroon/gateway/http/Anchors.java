@@ -1,5 +1,6 @@
 package io.metroon.gateway.http;
 
+import io.metroon.namespace.bytes.Digits;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.FilePath;
 import org.jspecify.annotations.Nullable;

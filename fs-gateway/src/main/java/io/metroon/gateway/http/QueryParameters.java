@@ -1,5 +1,6 @@
 package io.metroon.gateway.http;
 
+import io.metroon.namespace.bytes.Digits;
 import io.metroon.namespace.model.EntryType;
 import java.util.LinkedHashMap;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.metroon.namespace.idempotency;
 
+import io.metroon.namespace.bytes.Digits;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,25 +27,15 @@ record LaneKey(long begun, String lane, long number) {
         int dot = key.indexOf('.');
         int beforeLane = dot + 1 + RANDOM_CHARACTERS;
         int beforeNumber = key.lastIndexOf('/');
-        long begun = number(key, PREFIX.length(), dot, DIGITS_MAX);
-        long number = number(key, beforeNumber + 1, key.length(), DIGITS_MAX);
+        long begun = Digits.parse(key, PREFIX.length(), dot, DIGITS_MAX);
+        long number = Digits.parse(key, beforeNumber + 1, key.length(), DIGITS_MAX);
         boolean matches = begun >= 0
                 && key.startsWith("/", beforeLane)
                 && isBase64Url(key, dot + 1, beforeLane)
-                && number(key, beforeLane + 1, beforeNumber, LANE_DIGITS_MAX) >= 0
+                && Digits.parse(key, beforeLane + 1, beforeNumber, LANE_DIGITS_MAX) >= 0
                 && number > 0
                 && key.charAt(beforeNumber + 1) != '0';
         return matches ? new LaneKey(begun, key.substring(PREFIX.length(), beforeNumber), number) : null;
-    }
-
-    /** The value of a part of the key; -1 unless that has 1 to {@code digitsMax} digits of ASCII and nothing else. */
-    private static long number(String key, int from, int to, int digitsMax) {
-        long value = from < to && to - from <= digitsMax ? 0 : -1;
-        for (int at = from; at < to && value >= 0; at++) {
-            char c = key.charAt(at);
-            value = c >= '0' && c <= '9' ? 10 * value + (c - '0') : -1;
-        }
-        return value;
     }
 
     private static boolean isBase64Url(String key, int from, int to) {
