@@ -62,6 +62,11 @@ final class BodyStream implements ReadStream<Buffer> {
             vertx.getOrCreateContext().runOnContext(none -> finish());
             return this;
         }
+        if (RequestBody.isCutOff(request)) {
+            // In a task of its own, since the caller may set its other handlers after this one.
+            vertx.getOrCreateContext().runOnContext(none -> failed(HttpErrors.bodyBroken()));
+            return this;
+        }
         RequestBody.continueIfExpected(request);
         request.exceptionHandler(broken -> failed(HttpErrors.bodyBroken()))
                 .endHandler(ended -> finish())

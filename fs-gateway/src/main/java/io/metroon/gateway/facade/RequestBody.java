@@ -60,6 +60,11 @@ public final class RequestBody {
                                 && !request.headers().contains(HttpHeaders.CONTENT_LENGTH)));
     }
 
+    /** Whether the client has left. Vert.x tells that only to the handlers that a paused request had at the time. */
+    static boolean isCutOff(HttpServerRequest request) {
+        return request.response().closed();
+    }
+
     /** Pauses a body and the reads from its socket. Vert.x alone would go on for two dozen reads, a megabyte that nobody has charged. */
     public static void pause(HttpServerRequest request) {
         request.pause();
@@ -143,6 +148,9 @@ public final class RequestBody {
     }
 
     private Future<Buffer> start(Context context, Bounds bounds) {
+        if (isCutOff(request)) {
+            return Future.failedFuture(HttpErrors.bodyBroken());
+        }
         continueIfExpected(request);
         BodyRate rate = new BodyRate(context.owner(), bounds, whole::tryFail);
         // Most bodies have come with their head, and need no timer.

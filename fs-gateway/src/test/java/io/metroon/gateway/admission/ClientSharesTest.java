@@ -14,20 +14,30 @@ import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.http.Bounds.Shares;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.server.GatewayConfig;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
+import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A greedy, slow or idle client doesn't block the others. */
 @Tag("full")
@@ -167,6 +177,47 @@ final class ClientSharesTest {
             assertThat(answer.problem()).isEqualTo("408 EPROTO");
             assertThat(answer.text()).contains("within 400 ms", "at least 1000 bytes a second");
             assertThat(metroon.send("GET", "/v1/fs/slow").status()).isEqualTo(404);
+        }
+    }
+
+    /** Without a least rate, no timer ends it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aBodyWhoseClientLeavesBeforeItIsRead_fails(boolean asStream, Vertx vertx) throws Exception {
+        CompletableFuture<Context> arrived = new CompletableFuture<>();
+        Promise<Void> read = Promise.promise();
+        Promise<Void> body = Promise.promise();
+        Resource upload = Resource.at(Access.PUBLIC, "/late").serves(HttpMethod.PUT, call -> {
+            ReadStream<Buffer> paused = call.bytes();
+            read.future().onSuccess(now -> {
+                if (asStream) {
+                    paused.exceptionHandler(body::fail)
+                            .endHandler(body::complete)
+                            .handler(piece -> {});
+                } else {
+                    call.metadataBody().<Void>mapEmpty().onComplete(body);
+                }
+            });
+            arrived.complete(Vertx.currentContext());
+            return body.future().map(Response.streamed("text/plain", out -> Future.succeededFuture()));
+        });
+        try (RunningGateway metroon =
+                gateway(vertx, 10, Duration.ofMillis(400), new Shares(5, 8, 1, 1, 0), () -> List.of(upload))) {
+            HttpClient client = vertx.createHttpClient(new HttpClientOptions()
+                    .setProtocolVersion(HttpVersion.HTTP_2)
+                    .setHttp2ClearTextUpgrade(false));
+            HttpClientRequest request = client.request(HttpMethod.PUT, metroon.port, "127.0.0.1", "/late")
+                    .await();
+            request.putHeader("Content-Length", "1000").write("x").await();
+            Context context = arrived.get(30, TimeUnit.SECONDS);
+            request.reset().await();
+            // The answer shows that the gateway has read the reset.
+            request.connection().ping(Buffer.buffer(new byte[8])).await();
+
+            context.runOnContext(now -> read.complete());
+
+            await().until(body.future()::failed);
+            client.close().await();
         }
     }
 
