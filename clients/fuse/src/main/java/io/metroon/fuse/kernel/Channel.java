@@ -37,8 +37,12 @@ interface Channel {
      *
      * <p>A notification keeps the connection open while it waits for a program's lock, and the program holds that until its request is answered.
      * So while one is under way, this refuses the {@code unanswered} requests and all that are not read yet.
+     *
+     * @param canResend whether the kernel can send again all requests without a reply, also one that an {@link Error} has made its thread lose
+     * @throws IOException if a notification still waits after ten seconds. The channel is closed then too
      */
-    default void abort(BooleanSupplier isNotifying, Supplier<List<Long>> unanswered) throws IOException {}
+    default void abort(BooleanSupplier isNotifying, Supplier<List<Long>> unanswered, boolean canResend)
+            throws IOException {}
 
     /** Nothing is received from now on, and new slots send nothing. */
     default void close() {}

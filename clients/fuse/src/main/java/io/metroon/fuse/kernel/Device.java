@@ -30,6 +30,7 @@ final class Device implements Channel {
     private static final int O_RDWR = 2;
     private static final int O_CLOEXEC = 02000000;
     private static final long ABORT_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(5);
+    private static final long ABORT_NANOS_MAX = TimeUnit.SECONDS.toNanos(10);
 
     final int descriptor;
 
@@ -72,7 +73,8 @@ final class Device implements Channel {
     }
 
     @Override
-    public void abort(BooleanSupplier isNotifying, Supplier<List<Long>> unanswered) throws IOException {
+    public void abort(BooleanSupplier isNotifying, Supplier<List<Long>> unanswered, boolean canResend)
+            throws IOException {
         try (NativeSlot slot = new NativeSlot(new Memory(Session.SLOT_BYTES))) {
             if (!slot.retained) {
                 return;
@@ -80,7 +82,8 @@ final class Device implements Channel {
             // Not closed yet: a request that is handed to another thread still needs a slot for its answer.
             ending = true;
             stopReceiving();
-            while (isNotifying.getAsBoolean()) {
+            long began = System.nanoTime();
+            while (isNotifying.getAsBoolean() && System.nanoTime() - began < ABORT_NANOS_MAX) {
                 for (long request : unanswered.get()) {
                     slot.refuse(request);
                 }
@@ -88,10 +91,16 @@ final class Device implements Channel {
                     slot.refuse(Header.of(slot.bytes).unique());
                 } else {
                     LockSupport.parkNanos(ABORT_POLL_NANOS);
+                    if (canResend) {
+                        slot.resend();
+                    }
                 }
             }
             close();
             disconnect();
+        }
+        if (isNotifying.getAsBoolean()) {
+            throw new IOException("programs may still wait for the aborted mount: end them with \"umount -f\"");
         }
     }
 
@@ -201,6 +210,12 @@ final class Device implements Channel {
         /** The kernel ignores it if the request has an answer, or needs none. */
         private void refuse(long request) {
             Replies.error(bytes, request, Errno.ENOTCONN);
+            Syscalls.write(descriptor, Pointer.nativeValue(memory), bytes.position());
+        }
+
+        private void resend() {
+            Replies.begin(bytes);
+            Replies.end(bytes, 0, Notifications.RESEND);
             Syscalls.write(descriptor, Pointer.nativeValue(memory), bytes.position());
         }
 

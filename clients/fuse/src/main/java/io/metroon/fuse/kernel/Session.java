@@ -227,7 +227,7 @@ public final class Session {
     public void abort() throws IOException {
         pause.refuseNotifications();
         try {
-            channel.abort(pause::isNotifying, interrupts::unanswered);
+            channel.abort(pause::isNotifying, interrupts::unanswered, notifications != null && canResend());
         } finally {
             close();
         }

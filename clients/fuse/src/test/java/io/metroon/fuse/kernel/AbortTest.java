@@ -2,6 +2,7 @@ package io.metroon.fuse.kernel;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
@@ -62,7 +63,8 @@ class AbortTest {
                 });
         session = new MountPoint(directory).mount("test", Set.of());
         kernel = session.connect(false, SharedState.NONE);
-        Activity activity = new Activity((node, name) -> "", line -> {}, false, System::nanoTime);
+        Activity activity =
+                new Activity((node, name) -> new String(name, StandardCharsets.UTF_8), AbortTest::log, true, () -> 0);
         ended = session.serve(operations, activity, (what, failure) -> {}, List.of());
     }
 
@@ -71,7 +73,16 @@ class AbortTest {
         if (name.equals("fatal")) {
             throw new OutOfMemoryError("native");
         }
-        testEnded.join();
+        if (!name.equals("lost")) {
+            testEnded.join();
+        }
+    }
+
+    /** Runs when the session no longer knows the request, and has not sent its reply. */
+    private static void log(String line) {
+        if (line.contains("lost")) {
+            throw new OutOfMemoryError("native");
+        }
     }
 
     /** By force, which also ends what a failed test has left waiting. */
@@ -97,6 +108,14 @@ class AbortTest {
     }
 
     @Test
+    void aNotificationBehindARequestThatTheSessionHasLost_leavesNoProgramWaiting() throws Exception {
+        assumeTrue(session.canResend(), "needs Linux 6.9");
+        Process program = stat("lost");
+        await().until(ended::isCompletedExceptionally);
+        abortDuringANotification(program);
+    }
+
+    @Test
     void aRequestThatWaitsForTheCluster_leavesNoProgramWaiting() throws Exception {
         Process program = stat("slow");
         assertThat(lookups.tryAcquire(30, TimeUnit.SECONDS)).isTrue();
@@ -112,7 +131,7 @@ class AbortTest {
         await().until(() -> Arrays.stream(notifier.getStackTrace())
                 .anyMatch(
                         frame -> frame.isNativeMethod() && frame.getMethodName().equals("write")));
-        session.abort();
+        assertTimeoutPreemptively(Duration.ofSeconds(20), session::abort);
         assertFails(program);
         await().until(() -> !notifier.isAlive());
         assertFails(stat("later"));
