@@ -132,6 +132,26 @@ class MountCallsTest {
         names.subList(0, 300).forEach(name -> kernel.open(ROOT, name, ModelKernel.O_RDONLY));
     }
 
+    /** As a program does that copies files with their attributes, and leaks the descriptors. */
+    @Tag("full")
+    @Test
+    void attributesThatAreSetOnOpenFiles_countTowardsTheLimit() {
+        String large = "x".repeat(60_000);
+        List<Descriptor> open = new ArrayList<>();
+
+        assertThatThrownBy(() -> IntStream.range(0, 550).forEach(i -> {
+                    open.add(kernel.open(ROOT, "f" + i, ModelKernel.O_RDWR | ModelKernel.O_CREAT));
+                    kernel.setXattr(ROOT, "f" + i, "user.fork", large, 0);
+                }))
+                .hasMessage("ENFILE");
+
+        kernel.setXattr(ROOT, "f0", "user.fork", "", 0);
+        kernel.setXattr(ROOT, "f1", "user.fork", "", 0);
+        open.add(kernel.open(ROOT, "f0", ModelKernel.O_RDONLY));
+        open.forEach(kernel::close);
+        IntStream.range(0, 300).forEach(i -> kernel.open(ROOT, "f" + i, ModelKernel.O_RDONLY));
+    }
+
     @Test
     void theRightsOfALocalUser_costNoRoundTrip() throws IOException {
         rest.createDirectories("/d/e");

@@ -250,6 +250,8 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             private void change(Caller caller, End end, Consumer<Request> change) {
                 requireNow(caller, end);
                 setting(caller, end, returning(change));
+                openFiles.recount(end.node());
+                openDirectories.recount(end.node());
             }
 
             /** The mode counts only for attributes in {@code user.}, and at each call, also through a descriptor. */

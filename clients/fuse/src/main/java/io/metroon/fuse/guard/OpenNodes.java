@@ -26,7 +26,7 @@ final class OpenNodes {
     private final Map<Long, Opens> byNode = new HashMap<>();
     private long heapBytes;
 
-    /** {@code extraBytes} are those of the node at its first open. */
+    /** {@code extraBytes} are those of the node at its first open, or when this mount last changed its attributes. */
     private record Opens(int count, long extraBytes) {}
 
     OpenNodes(Cache cache) {
@@ -47,6 +47,21 @@ final class OpenNodes {
     Created add(Created file) {
         add(file.opened().handle(), file.entry().node());
         return file;
+    }
+
+    /** Counts the attributes of a node again, if it is open. */
+    void recount(Node node) {
+        if (!contain(node)) {
+            return;
+        }
+        long extraBytes = extraBytes(node.id);
+        synchronized (this) {
+            Opens before = byNode.get(node.id);
+            if (before != null) {
+                byNode.put(node.id, new Opens(before.count, extraBytes));
+                heapBytes += extraBytes - before.extraBytes;
+            }
+        }
     }
 
     private long extraBytes(long id) {
