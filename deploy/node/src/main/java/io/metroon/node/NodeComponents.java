@@ -73,9 +73,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -101,6 +104,7 @@ final class NodeComponents {
     private final Vertx vertx;
     private final NodeConfig config;
     private final DirectoryLock lock;
+    private final NodeFailure onFailure;
     private final Disk disk;
     private final ExecutorService runs;
     private final MapDbRunFiles files;
@@ -136,6 +140,7 @@ final class NodeComponents {
         this.vertx = vertx;
         this.config = config;
         this.lock = lock;
+        this.onFailure = onFailure;
         NodeDirectory directory = new NodeDirectory(config.data());
         disk = new RealDisk(directory.root());
         Meta meta = MetaFile.load(disk).meta();
@@ -202,8 +207,7 @@ final class NodeComponents {
                 this::alarms,
                 readers::executeOrRefuse);
         redundancy = new ContentRedundancy(view);
-        surroundings = new ThreadedEnvironment(
-                config.node(), vertx, network.context(), (reason, cause) -> fail(onFailure, reason, cause));
+        surroundings = new ThreadedEnvironment(config.node(), vertx, network.context(), this::fail);
         backups = new NamespaceBackups(vertx, content, namespace);
         List<Facade> facades = new ArrayList<>(content.facades());
         facades.add(new AdminFacade(view, admin, backups));
@@ -284,7 +288,8 @@ final class NodeComponents {
         }
     }
 
-    private void fail(NodeFailure onFailure, String reason, Throwable cause) {
+    /** Stops the replica, and reports the first failure. */
+    void fail(String reason, Throwable cause) {
         if (failed.compareAndSet(false, true)) {
             // The process may go on: it waits for its last messages, or the node is embedded.
             Replica<RevisionedReply> running = replica;
@@ -518,7 +523,7 @@ final class NodeComponents {
         }
         network.close().toCompletionStage().toCompletableFuture().join();
         if (replica != null) {
-            replica.shutdown().get(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+            awaitShutdown(replica.shutdown());
         }
         surroundings.close();
         if (archiver != null) {
@@ -540,5 +545,15 @@ final class NodeComponents {
         runs.shutdown();
         registry.close();
         lock.close();
+    }
+
+    /** Never gives up: the directory's lock can't be freed while a write may still reach the disk. {@link NodeRun} has a deadline for the process. */
+    private void awaitShutdown(CompletableFuture<Void> shutdown) throws ExecutionException, InterruptedException {
+        try {
+            shutdown.get(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+        } catch (TimeoutException slow) {
+            LOG.warn("node {} still waits for its log or its store; does their disk hang?", config.node());
+            shutdown.get();
+        }
     }
 }

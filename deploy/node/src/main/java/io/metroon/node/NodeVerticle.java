@@ -87,7 +87,12 @@ final class NodeVerticle extends VerticleBase {
                         ? close().compose(closed ->
                                 startsAgain(failure) ? start().mapEmpty() : Future.failedFuture(failure))
                         : Future.failedFuture(failure))
-                .onFailure(failure -> failed("the node can't start", failure));
+                .onFailure(failure -> {
+                    // The replica may run already.
+                    NodeComponents open = components;
+                    NodeFailure first = open == null ? this::failed : open::fail;
+                    first.onFailure("the node can't start", failure);
+                });
     }
 
     /** Completes when the node has read its snapshot and log and takes part in its cluster. */

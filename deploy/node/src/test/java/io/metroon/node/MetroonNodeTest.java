@@ -2,11 +2,13 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.InstanceOfAssertFactories.type;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.node.runtime.ThreadExecutor;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.net.Inet6Address;
@@ -17,7 +19,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -166,6 +170,46 @@ class MetroonNodeTest {
         }
         nodes.deploy(node);
         nodes.awaitReady(node);
+    }
+
+    @Test
+    void aNodeWhosePeerPortIsTaken_stopsItsReplica_andTellsItOnce(Vertx vertx) throws Exception {
+        NodeConfig node = nodes.found(1).get(0);
+        List<String> failures = new CopyOnWriteArrayList<>();
+        MetroonNode verticle = new MetroonNode(node, (reason, cause) -> failures.add(reason));
+        String deployment;
+        try (ServerSocket taken = new ServerSocket(node.own().peer().port(), 1, InetAddress.getLoopbackAddress())) {
+            deployment = vertx.deployVerticle(verticle).await();
+            await("port " + taken.getLocalPort()).until(verticle.serving()::failed);
+        }
+
+        assertThat(verticle).extracting("node.components.replica.loop.failed").isEqualTo("the node can't start");
+        vertx.undeploy(deployment).await();
+        assertThat(failures).containsExactly("the node can't start");
+        nodes.deploy(node);
+        nodes.awaitReady(node);
+    }
+
+    @Test
+    @Tag("full")
+    void undeploy_whileTheLogHangs_waitsForIt_andLeavesTheDirectoryFree(Vertx vertx) throws Exception {
+        NodeConfig node = nodes.found(1).get(0);
+        MetroonNode verticle = new MetroonNode(node);
+        String deployment = vertx.deployVerticle(verticle).await();
+        nodes.awaitReady(node);
+        nodes.send(node, "PUT", "/v1/fs/kept");
+        CompletableFuture<Void> disk = new CompletableFuture<>();
+        assertThat(verticle)
+                .extracting("node.components.surroundings.log", type(ThreadExecutor.class))
+                .satisfies(log -> log.execute(disk::join));
+        vertx.setTimer(15_000, id -> disk.complete(null));
+
+        vertx.undeploy(deployment).await();
+
+        assertThat(disk).isDone();
+        nodes.deploy(node);
+        nodes.awaitReady(node);
+        assertThat(nodes.send(node, "GET", "/v1/fs/kept").statusCode()).isEqualTo(200);
     }
 
     @Test
