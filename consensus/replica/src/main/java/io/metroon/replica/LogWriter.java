@@ -135,6 +135,10 @@ final class LogWriter {
             diskFull = true;
         } catch (IOException e) {
             breakDown(e);
+        } catch (RuntimeException | Error e) {
+            // The lane reports it. A part of the batch may be written, so it must not be tried again.
+            broken = true;
+            throw e;
         }
     }
 
@@ -269,11 +273,11 @@ final class LogWriter {
         return diskFull || log.isNearlyOutOfSpace();
     }
 
-    /** Writes what is queued, syncs and closes the log, then runs {@code closed}. */
+    /** Writes what is queued, syncs and closes the log, then runs {@code closed}, also if any of that fails. */
     void close(Runnable closed) {
         environment.logLane().execute(() -> {
-            writeAndSync();
             try {
+                writeAndSync();
                 if (!broken) {
                     // A task that prepares the spare segment may still be scheduled.
                     ended = true;
@@ -281,8 +285,9 @@ final class LogWriter {
                 }
             } catch (IOException e) {
                 breakDown(e);
+            } finally {
+                closed.run();
             }
-            closed.run();
         });
     }
 }

@@ -271,9 +271,12 @@ final class ReplicaLoop<R> {
         mailbox.schedule(); // a request may still wait for its caller's turn
         // Not by the mailbox: a replica that failed reads it no more.
         environment.loop().execute(() -> {
-            failWaiting();
-            stopTicking();
-            log.close(() -> environment.applyLane().execute(() -> closed.complete(null)));
+            try {
+                failWaiting();
+                stopTicking();
+            } finally {
+                log.close(() -> environment.applyLane().execute(() -> closed.complete(null)));
+            }
         });
         return closed;
     }

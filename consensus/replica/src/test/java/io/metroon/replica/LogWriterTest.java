@@ -1,6 +1,7 @@
 package io.metroon.replica;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.consensus.Ballot;
 import io.metroon.consensus.Effect;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +69,36 @@ class LogWriterTest {
         runLogLane();
 
         assertThat(failures).isEmpty();
+    }
+
+    @Test
+    void aWriteThatThrew_isNotRepeated_andTheLogStillCloses() {
+        queue(1, 1);
+        duringSync = () -> {
+            throw new IllegalStateException();
+        };
+        writer.flush(1);
+        assertThatThrownBy(this::runLogLane).isInstanceOf(IllegalStateException.class);
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+
+        writer.close(() -> closed.complete(null));
+        runLogLane();
+
+        assertThat(closed).isDone();
+    }
+
+    @Test
+    void aCloseWhoseWriteThrows_ends() {
+        queue(1, 1);
+        duringSync = () -> {
+            throw new IllegalStateException();
+        };
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+
+        writer.close(() -> closed.complete(null));
+
+        assertThatThrownBy(this::runLogLane).isInstanceOf(IllegalStateException.class);
+        assertThat(closed).isDone();
     }
 
     @Test
