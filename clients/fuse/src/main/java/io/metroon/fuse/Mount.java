@@ -482,11 +482,20 @@ public final class Mount {
                 close();
             } finally {
                 if (isBroken()) {
-                    serving.abort();
+                    abortBroken(serving);
                 } else {
                     serving.close();
                 }
             }
+        }
+    }
+
+    /** Throws nothing, which would hide why the session broke, or that changes are lost. */
+    private void abortBroken(Session serving) {
+        try {
+            serving.abort();
+        } catch (IOException failed) {
+            settings.failures().accept("aborting the mount", failed);
         }
     }
 

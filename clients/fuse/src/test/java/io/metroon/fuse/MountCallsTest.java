@@ -152,6 +152,22 @@ class MountCallsTest {
         IntStream.range(0, 300).forEach(i -> kernel.open(ROOT, "f" + i, ModelKernel.O_RDONLY));
     }
 
+    @Tag("full")
+    @Test
+    void attributesOnFilesThatWereOpenedBefore_areRefusedAtTheLimit() {
+        String large = "x".repeat(60_000);
+        List<Descriptor> open = IntStream.range(0, 550)
+                .mapToObj(i -> kernel.open(ROOT, "f" + i, ModelKernel.O_RDWR | ModelKernel.O_CREAT))
+                .toList();
+
+        assertThatThrownBy(() ->
+                        IntStream.range(0, 550).forEach(i -> kernel.setXattr(ROOT, "f" + i, "user.fork", large, 0)))
+                .hasMessage("ENFILE");
+
+        kernel.close(open.get(549));
+        kernel.setXattr(ROOT, "f549", "user.fork", large, 0);
+    }
+
     @Test
     void theRightsOfALocalUser_costNoRoundTrip() throws IOException {
         rest.createDirectories("/d/e");

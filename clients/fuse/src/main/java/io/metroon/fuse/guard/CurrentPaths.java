@@ -236,10 +236,12 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
             @Override
             public void set(Caller caller, long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
-                change(
-                        caller,
-                        end(node, name, WRITE),
-                        request -> below.set(request, node, name, value, flags, clearsSetGroupId));
+                End end = end(node, name, WRITE);
+                // The cache can't drop the attributes of a node that is open.
+                if (value.length > 0 && (openFiles.contain(end.node()) || openDirectories.contain(end.node()))) {
+                    requireRoom(caller, node == ROOT);
+                }
+                change(caller, end, request -> below.set(request, node, name, value, flags, clearsSetGroupId));
             }
 
             @Override
