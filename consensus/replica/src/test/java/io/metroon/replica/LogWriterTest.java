@@ -59,6 +59,13 @@ class LogWriterTest {
         return entry;
     }
 
+    private void queueAWriteThatThrows() {
+        queue(1, 1);
+        duringSync = () -> {
+            throw new IllegalStateException();
+        };
+    }
+
     @Test
     void ticksAfterTheClose_writeNothing() {
         writer.close(() -> {});
@@ -73,10 +80,7 @@ class LogWriterTest {
 
     @Test
     void aWriteThatThrew_isNotRepeated_andTheLogStillCloses() {
-        queue(1, 1);
-        duringSync = () -> {
-            throw new IllegalStateException();
-        };
+        queueAWriteThatThrows();
         writer.flush(1);
         assertThatThrownBy(this::runLogLane).isInstanceOf(IllegalStateException.class);
         CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -89,10 +93,7 @@ class LogWriterTest {
 
     @Test
     void aCloseWhoseWriteThrows_ends() {
-        queue(1, 1);
-        duringSync = () -> {
-            throw new IllegalStateException();
-        };
+        queueAWriteThatThrows();
         CompletableFuture<Void> closed = new CompletableFuture<>();
 
         writer.close(() -> closed.complete(null));

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * that can limit the connections which it accepts.
  *
  * <p>The deployment completes when the node listens for HTTP; {@link #serving} when it has read its snapshot and log and
- * answers requests. Undeploying lets requests in flight finish, then closes everything cleanly. Deploy it once.
+ * answers requests. Undeploying lets requests in flight finish, then closes everything cleanly. It has no deadline, and waits for a disk that hangs.
+ * Deploy it once.
  */
 public final class MetroonNode extends VerticleBase {
     private final NodeConfig config;

@@ -98,7 +98,7 @@ final class NodeComponents {
     private static final int RUN_THREADS = 2;
 
     private static final int HEAP_TO_STORE_MEMORY = 16;
-    private static final long SHUTDOWN_SECONDS = 10;
+    private static final long SLOW_SHUTDOWN_SECONDS = 10;
     private static final Duration HAND_OVER = Duration.ofMillis(500);
 
     private final Vertx vertx;
@@ -550,7 +550,7 @@ final class NodeComponents {
     /** Never gives up: the directory's lock can't be freed while a write may still reach the disk. {@link NodeRun} has a deadline for the process. */
     private void awaitShutdown(CompletableFuture<Void> shutdown) throws ExecutionException, InterruptedException {
         try {
-            shutdown.get(SHUTDOWN_SECONDS, TimeUnit.SECONDS);
+            shutdown.get(SLOW_SHUTDOWN_SECONDS, TimeUnit.SECONDS);
         } catch (TimeoutException slow) {
             LOG.warn("node {} still waits for its log or its store; does their disk hang?", config.node());
             shutdown.get();
