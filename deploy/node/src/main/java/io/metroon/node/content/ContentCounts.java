@@ -16,7 +16,7 @@ public final class ContentCounts {
     private long collected;
     private long fetched;
     private long repaired;
-    private long damaged;
+    private ContentStore.Scrub lastScrub = ContentStore.Scrub.NONE;
 
     ContentCounts() {
         Arrays.fill(deadlinesMillis, Long.MAX_VALUE);
@@ -34,7 +34,11 @@ public final class ContentCounts {
 
     synchronized void scrubbed(ContentStore.Scrub round) {
         repaired += round.repaired();
-        damaged = round.damaged();
+        lastScrub = round;
+    }
+
+    synchronized ContentStore.Scrub lastScrub() {
+        return lastScrub;
     }
 
     /** Whether a sweep has seen an unused chunk whose deadline is in this span of the log clock. */
@@ -81,6 +85,6 @@ public final class ContentCounts {
 
     /** Chunks that the last whole scrub could not repair. */
     public synchronized long damaged() {
-        return damaged;
+        return lastScrub.damaged();
     }
 }

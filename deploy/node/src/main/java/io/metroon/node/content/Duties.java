@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongUnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,18 +47,24 @@ final class Duties implements AutoCloseable {
 
     /** Runs rounds with a pause before each. After failures the pause grows, since requests may cost money. */
     void repeat(String name, long pauseMillis, Round round) {
+        repeat(name, tookMillis -> pauseMillis, round);
+    }
+
+    /** As {@link #repeat(String, long, Round)}, with a pause that depends on the milliseconds of the last round, at first 0. */
+    void repeat(String name, LongUnaryOperator pauseMillis, Round round) {
         Thread thread = new Thread(() -> run(name, pauseMillis, round), "metroon-" + node + '-' + name);
         thread.setDaemon(true);
         threads.add(thread);
         thread.start();
     }
 
-    private void run(String name, long pauseMillis, Round round) {
+    private void run(String name, LongUnaryOperator pauseMillis, Round round) {
         try {
-            long pause = pauseMillis;
+            long pause = pauseMillis.applyAsLong(0);
             while (!closing.await(pause, TimeUnit.MILLISECONDS)) {
+                long beganNanos = System.nanoTime();
                 pause = attempt(name, round)
-                        ? pauseMillis
+                        ? pauseMillis.applyAsLong(TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos))
                         : Math.min(Math.max(2 * pause, RETRY_MILLIS_MIN), retryMillisMax);
             }
         } catch (InterruptedException e) {

@@ -218,7 +218,10 @@ public final class NodeContent {
         });
         duties.repeat("packing", sweepMillis, packer::round);
         if (config.content().scrubBytesPerSecond() > 0) {
-            duties.repeat("scrub", sweepMillis, new Scrubber(config, store, holdings, counts)::round);
+            duties.repeat(
+                    "scrub",
+                    took -> Scrubber.pauseMillis(counts.lastScrub(), took, sweepMillis),
+                    new Scrubber(config, store, holdings, counts)::round);
         }
     }
 

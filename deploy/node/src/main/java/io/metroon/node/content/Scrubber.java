@@ -18,6 +18,25 @@ record Scrubber(NodeConfig config, ContentStore store, ContentStore.Holdings hol
     private static final long POSITION_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int FRESH_SWEEPS = 5;
 
+    /** The pause after a round, as a multiple of the time that it took. */
+    private static final int PAUSE_ROUNDS = 20;
+
+    private static final int PAUSE_SWEEPS_MAX = 60;
+
+    /**
+     * The pause after a round. With a short one, a small store costs as much processor time as a large one. But a disk that has damaged chunks may
+     * damage more, and only the next round ends the alarm.
+     */
+    static long pauseMillis(ContentStore.Scrub round, long roundMillis, long sweepMillis) {
+        return foundDamage(round)
+                ? sweepMillis
+                : Math.max(sweepMillis, Math.min(PAUSE_ROUNDS * roundMillis, PAUSE_SWEEPS_MAX * sweepMillis));
+    }
+
+    private static boolean foundDamage(ContentStore.Scrub round) {
+        return round.repaired() + round.damaged() > 0;
+    }
+
     void round() throws IOException {
         Path position = new NodeDirectory(config.data()).scrubPosition();
         byte[] noted = Files.exists(position) ? Files.readAllBytes(position) : new byte[0];
@@ -35,7 +54,7 @@ record Scrubber(NodeConfig config, ContentStore store, ContentStore.Holdings hol
         }
         Files.deleteIfExists(position);
         counts.scrubbed(round);
-        if (round.repaired() + round.damaged() > 0) {
+        if (foundDamage(round)) {
             LOG.error(
                     "scrub: {} chunks that were damaged or not here yet were fetched, {} could not be repaired",
                     round.repaired(),
