@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -20,6 +21,9 @@ final class AuditAppender extends QueuedAppender {
     private static final long FILE_BYTES_MAX = 32 << 20;
     private static final int OLD_FILES = 8;
     private static final int WAITING_CHARS_MAX = 4 << 20;
+
+    /** Each change has a line, which would otherwise wake the writer. */
+    private static final Duration PAUSE = Duration.ofMillis(10);
 
     /** A file that only its owner can read. It stops when a write fails; Logback's own stream hides that. */
     private static final class OwnersFile extends RollingFileAppender<String> {
@@ -37,7 +41,8 @@ final class AuditAppender extends QueuedAppender {
                 log,
                 "metroon-audit",
                 NodeLog.roll(new OwnersFile(), log, path.toString(), FILE_BYTES_MAX, OLD_FILES),
-                WAITING_CHARS_MAX);
+                WAITING_CHARS_MAX,
+                PAUSE);
     }
 
     @Override

@@ -215,7 +215,7 @@ final class NodeComponents {
         facades.add(new PeerStatusFacade(view, guard));
         facades.add(new PeerMembersFacade(keys.cluster(), view, admin, guard, startup));
         facades.add(guard);
-        facades.add(new AuditFacade(directory.auditLog()));
+        facades.add(new AuditFacade(directory.auditLog(), NodeLog::flushAudit));
         gateway = new Gateway(
                 vertx,
                 new GatewayConfig(

@@ -42,7 +42,7 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
         private final ch.qos.logback.classic.Logger own;
 
         Messages(LoggerContext log, OutputStreamAppender<String> out) {
-            super(log, "metroon-messages", out, WAITING_CHARS_MAX);
+            super(log, "metroon-messages", out, WAITING_CHARS_MAX, Duration.ZERO);
             own = log.getLogger(NodeLog.class);
             layout.setContext(log);
             layout.setPattern(PATTERN);

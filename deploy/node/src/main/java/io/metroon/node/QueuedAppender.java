@@ -26,6 +26,7 @@ abstract class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> 
     private final Semaphore room;
     private final AtomicLong queued = new AtomicLong();
     private final AtomicLong dropped = new AtomicLong();
+    private final Duration pause;
     private final OutputStreamAppender<String> out;
     private final Thread writer;
 
@@ -49,9 +50,15 @@ abstract class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> 
         }
     }
 
-    /** {@code out} is started with the first message. A waiting character takes at most two bytes. */
-    QueuedAppender(LoggerContext log, String thread, OutputStreamAppender<String> out, int waitingCharsMax) {
+    /**
+     * {@code out} is started with the first message. A waiting character takes at most two bytes.
+     *
+     * @param pause after a write that has taken all messages. Those that come meanwhile wake no thread, and share a system call
+     */
+    QueuedAppender(
+            LoggerContext log, String thread, OutputStreamAppender<String> out, int waitingCharsMax, Duration pause) {
         this.out = out;
+        this.pause = pause;
         room = new Semaphore(waitingCharsMax);
         setContext(log);
         Utf8 encoder = new Utf8();
@@ -117,7 +124,9 @@ abstract class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> 
     private void writeUntilStopped() {
         try {
             while (isStarted()) {
-                writeBatch();
+                if (writeBatch() && !pause.isZero()) {
+                    Thread.sleep(pause.toMillis());
+                }
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -125,8 +134,8 @@ abstract class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> 
         out.stop();
     }
 
-    /** The messages of a batch take one system call. */
-    private void writeBatch() throws InterruptedException {
+    /** The messages of a batch take one system call. Returns whether it had room for more. */
+    private boolean writeBatch() throws InterruptedException {
         StringBuilder text = new StringBuilder(waiting.take());
         int messages = 1;
         for (; text.length() < BATCH_CHARS && !waiting.isEmpty(); messages++) {
@@ -141,6 +150,7 @@ abstract class QueuedAppender extends UnsynchronizedAppenderBase<ILoggingEvent> 
         }
         room.release(text.length());
         finish(messages);
+        return text.length() < BATCH_CHARS;
     }
 
     /** Whether the output has taken the text. Opens that if it isn't open: the first time, and after a failure. */

@@ -35,10 +35,17 @@ public final class AuditFacade implements Facade {
     private static final int CHANGES_MAX = 20;
 
     private final Path log;
+    private final Runnable flush;
 
     /** Reads this file, which need not exist. */
     public AuditFacade(Path log) {
+        this(log, () -> {});
+    }
+
+    /** Runs {@code flush} before each search, so that a client finds the change that it has just made. */
+    public AuditFacade(Path log, Runnable flush) {
         this.log = log;
+        this.flush = flush;
     }
 
     @Override
@@ -54,8 +61,14 @@ public final class AuditFacade implements Facade {
                 Response.OK, Json.MEDIA_TYPE, Buffer.buffer(search(path).toString())));
     }
 
-    /** The newest changes that took effect at or below a path. One search runs at a time, which bounds the memory. */
-    synchronized ObjectNode search(FilePath path) throws IOException {
+    /** The newest changes that took effect at or below a path. */
+    ObjectNode search(FilePath path) throws IOException {
+        flush.run();
+        return searchWritten(path);
+    }
+
+    /** One search runs at a time, which bounds the memory. */
+    private synchronized ObjectNode searchWritten(FilePath path) throws IOException {
         JsonMapper json = new JsonMapper();
         ObjectNode found = json.createObjectNode();
         ArrayNode changes = found.putArray("changes");

@@ -32,6 +32,17 @@ class AuditFacadeTest {
     }
 
     @Test
+    void aLineThatWaitsToBeWritten_isFound(@TempDir Path directory) throws IOException {
+        Path log = directory.resolve("audit.log");
+        Path waiting =
+                Files.writeString(directory.resolve("waiting"), "{\"user\":\"ann\",\"path\":\"/a\",\"status\":200}\n");
+
+        JsonNode found = new AuditFacade(log, () -> waiting.toFile().renameTo(log.toFile())).search(FilePath.ROOT);
+
+        assertThat(found.findValuesAsText("user")).containsExactly("ann");
+    }
+
+    @Test
     void onlyTheEndOfALongLog_isSearched(@TempDir Path directory) throws IOException {
         String line = "{\"path\":\"/new\",\"status\":200" + " ".repeat(1_000) + "}\n";
         AuditFacade audit = new AuditFacade(
