@@ -36,7 +36,8 @@ class ContentTest {
             "content:",
             "  chunkLifeMillis: " + (10_000 + 50 * MEBIBYTES),
             "  lingerMillis: 1000",
-            "  sweepMillis: 1000",
+            // The scrub pauses for up to 60 sweeps.
+            "  sweepMillis: 300",
             // A pass in about four seconds. Without a limit, the scrubbers would fill the processors.
             "  scrubBytesPerSecond: " + ((long) MEBIBYTES << 20) / 12,
             "");

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
  *     or staged upload. One second to one day. Default: {@code 3600000}.
  * @param lingerMillis how long, by the log clock, replaced or deleted content can still be read to its end. At most 30
  *     days. Default: {@code 600000}.
- * @param sweepMillis the interval at which a part of the store is compared with the namespace, 100 ms to one day. Default:
- *     {@code 60000}.
+ * @param sweepMillis the interval at which a part of the store is compared with the namespace, 100 ms to one day. The
+ *     scrub pauses for 1 to 60 of these. Default: {@code 60000}.
  * @param scrubBytesPerSecond how fast chunks are read back to find damage; 0 for never. A bucket is read back only
  *     if {@code store} is {@code s3} and this is set. Default: {@code 8388608}.
  * @param keepHours how long chunks that nothing uses any more stay for backups without content, at most 8,784.

@@ -16,7 +16,7 @@ public final class ContentCounts {
     private long collected;
     private long fetched;
     private long repaired;
-    private ContentStore.Scrub lastScrub = ContentStore.Scrub.NONE;
+    private long damaged;
 
     ContentCounts() {
         Arrays.fill(deadlinesMillis, Long.MAX_VALUE);
@@ -34,11 +34,7 @@ public final class ContentCounts {
 
     synchronized void scrubbed(ContentStore.Scrub round) {
         repaired += round.repaired();
-        lastScrub = round;
-    }
-
-    synchronized ContentStore.Scrub lastScrub() {
-        return lastScrub;
+        damaged = round.damaged();
     }
 
     /** Whether a sweep has seen an unused chunk whose deadline is in this span of the log clock. */
@@ -85,6 +81,6 @@ public final class ContentCounts {
 
     /** Chunks that the last whole scrub could not repair. */
     public synchronized long damaged() {
-        return lastScrub.damaged();
+        return damaged;
     }
 }

@@ -218,10 +218,9 @@ public final class NodeContent {
         });
         duties.repeat("packing", sweepMillis, packer::round);
         if (config.content().scrubBytesPerSecond() > 0) {
-            duties.repeat(
-                    "scrub",
-                    took -> Scrubber.pauseMillis(counts.lastScrub(), took, sweepMillis),
-                    new Scrubber(config, store, holdings, counts)::round);
+            Scrubber scrubber = new Scrubber(
+                    new NodeDirectory(config.data()).scrubPosition(), config.content(), store, holdings, counts);
+            duties.repeat("scrub", scrubber::pauseMillis, scrubber::round);
         }
     }
 
