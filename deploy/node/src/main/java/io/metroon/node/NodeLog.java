@@ -112,7 +112,11 @@ public final class NodeLog extends ContextAwareBase implements Configurator {
 
     /** The same for the audit log. */
     static void flushAudit() {
-        flush(LoggerFactory.getLogger(AUDIT_LOGGER), FLUSH_MAX);
+        flushAudit(FLUSH_MAX);
+    }
+
+    static void flushAudit(Duration timeout) {
+        flush(LoggerFactory.getLogger(AUDIT_LOGGER), timeout);
     }
 
     static RollingFileAppender<String> rolling(LoggerContext log, String file) {

@@ -11,6 +11,7 @@ import io.metroon.node.config.NodeSettings;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletionException;
@@ -23,6 +24,9 @@ import org.slf4j.LoggerFactory;
 /** Runs a node in this process until SIGTERM. */
 public final class NodeRun {
     private static final long CLOSE_SECONDS_MAX = 25;
+
+    /** Short, since the audit log may be on the disk that has failed. */
+    private static final Duration AUDIT_AT_FAILURE_MAX = Duration.ofMillis(200);
 
     private final Source source;
     private final boolean moved;
@@ -121,7 +125,11 @@ public final class NodeRun {
     // Not System.exit: a clean close would write a state that can't be trusted, or to a failed disk.
     private void fail(String reason, Throwable cause) {
         exitCode = NodeExit.of(cause, hosts, NodeExit.FAILED);
-        halt();
+        try {
+            NodeLog.flushAudit(AUDIT_AT_FAILURE_MAX);
+        } finally {
+            halt();
+        }
     }
 
     private void halt() {

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(60)
 class QueuedAppenderTest {
     private static final Duration FOR_EVER = Duration.ofHours(1);
+    private static final Duration LONG = Duration.ofSeconds(20);
 
     private final ByteArrayOutputStream written = new ByteArrayOutputStream();
     private QueuedAppender appender;
@@ -45,7 +46,7 @@ class QueuedAppenderTest {
 
     @Test
     void aLoneMessage_isWrittenAtOnce_andTheNextWaitsForThePause() {
-        log("first", FOR_EVER);
+        log("first", LONG);
         log("second", Duration.ofMillis(100));
 
         assertThat(written).hasToString("first");
@@ -54,8 +55,8 @@ class QueuedAppenderTest {
     @Test
     void afterAFullBatch_thereIsNoPause() {
         String full = "x".repeat(100_000);
-        log(full, FOR_EVER);
-        log("next", FOR_EVER);
+        log(full, LONG);
+        log("next", LONG);
 
         assertThat(written).hasToString(full + "next");
     }

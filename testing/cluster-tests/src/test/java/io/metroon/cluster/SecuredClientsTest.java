@@ -71,6 +71,21 @@ class SecuredClientsTest {
     }
 
     @Test
+    void theAuditLog_hasAChangeAsSoonAsItIsAnswered() throws Exception {
+        // On one connection, so that the search comes before the writer of the log wakes by itself.
+        String found = run(CURL_HOME + """
+                for i in $(seq 200); do
+                    set -- "$@" --next -K "$CURL_HOME/.curlrc" --retry 5 -o /dev/null -X PUT "127.0.0.1:8420/v1/fs/audited-$i" \\
+                        --next -K "$CURL_HOME/.curlrc" "127.0.0.1:8420/v1/audit/audited-$i"
+                done
+                shift
+                curl -q "$@"
+                """);
+
+        assertThat(found).contains("\"/audited-200\"").doesNotContain("\"changes\":[]");
+    }
+
+    @Test
     void theJavaClient_logsInByPasswordAndToken() throws Exception {
         try (Program round = new Program("java")) {
             assertThat(round.run(
