@@ -11,15 +11,23 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A load balancer that sends each request to another node, the hardest case for a cluster. It asks the node to close
  * the connection after the response, so that the client opens a new one for its next request.
+ *
+ * <p>A node that was down gets requests again when it is ready. While it reads its log it answers 503, and would use up a client's retries.
  */
 final class RoundRobin implements AutoCloseable {
+    private static final long CHECK_MILLIS = 100;
+
     private final ServerSocket entrance;
     private final List<Integer> ports;
     private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> down = ConcurrentHashMap.newKeySet();
+    private final Http http = new Http();
     private int next;
 
     /** A load balancer in front of these local ports. */
@@ -31,6 +39,7 @@ final class RoundRobin implements AutoCloseable {
             throw new UncheckedIOException(e);
         }
         start(this::accept);
+        ports.forEach(port -> start(() -> check(port)));
     }
 
     int port() {
@@ -41,6 +50,23 @@ final class RoundRobin implements AutoCloseable {
         Thread thread = new Thread(task, "round-robin");
         thread.setDaemon(true);
         thread.start();
+    }
+
+    private void check(int port) {
+        while (!entrance.isClosed()) {
+            try {
+                if (!down.contains(port)) {
+                    new Socket(InetAddress.getLoopbackAddress(), port).close();
+                } else if (http.send("GET", "http://127.0.0.1:" + port + "/minio/health/ready")
+                                .status()
+                        != 503) {
+                    down.remove(port);
+                }
+            } catch (IOException silent) {
+                down.add(port);
+            }
+            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(CHECK_MILLIS));
+        }
     }
 
     private void accept() {
@@ -57,10 +83,12 @@ final class RoundRobin implements AutoCloseable {
 
     /** Passes over a node that is down. */
     private Socket connect(int turn) throws IOException {
+        List<Integer> up = ports.stream().filter(port -> !down.contains(port)).toList();
+        List<Integer> chosen = up.size() > 1 ? up : ports;
         try {
-            return new Socket(InetAddress.getLoopbackAddress(), ports.get(turn % ports.size()));
-        } catch (IOException down) {
-            return new Socket(InetAddress.getLoopbackAddress(), ports.get((turn + 1) % ports.size()));
+            return new Socket(InetAddress.getLoopbackAddress(), chosen.get(turn % chosen.size()));
+        } catch (IOException notYetNoticed) {
+            return new Socket(InetAddress.getLoopbackAddress(), chosen.get((turn + 1) % chosen.size()));
         }
     }
 
