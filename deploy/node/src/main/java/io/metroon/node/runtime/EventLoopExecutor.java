@@ -176,7 +176,10 @@ final class EventLoopExecutor implements SerialExecutor, AutoCloseable {
             return;
         }
         long latest = timed.latest;
-        if (timer != NO_TIMER && Math.abs(timerDue - latest) > timed.period / 2) {
+        boolean isLate = timerDue - latest > timed.period / 2;
+        // One that is about to fire stays, or each lone read would wake the event loop to bring it forward again.
+        boolean isEarly = latest - timerDue > timed.period / 2 && timerDue - System.nanoTime() > timed.period;
+        if (timer != NO_TIMER && (isLate || isEarly)) {
             vertx.cancelTimer(timer);
             timer = NO_TIMER;
         }

@@ -138,6 +138,37 @@ class EventLoopExecutorTest {
         periodic.close();
     }
 
+    /** As a lone read does: it is urgent until its permit has come. */
+    @Test
+    void callersThatMakeTheSameRunUrgentAgainAndAgain_wakeTheEventLoopOnlyOnce() throws Exception {
+        AtomicInteger lateMax = new AtomicInteger(5);
+        AtomicInteger wakeUps = new AtomicInteger();
+        AutoCloseable periodic = loop.every(Duration.ofHours(1), () -> {}, () -> {
+            wakeUps.addAndGet(Context.isOnEventLoopThread() ? 1 : 0);
+            return lateMax.get();
+        });
+        int byCallers = 0;
+
+        for (int i = 0; i < 10; i++) {
+            loop.execute(() -> lateMax.set(5));
+            awaitEventLoop();
+            int before = wakeUps.get();
+            loop.executeHere(() -> lateMax.set(0));
+            awaitEventLoop();
+            byCallers += wakeUps.get() - before;
+        }
+
+        periodic.close();
+        assertThat(byCallers).isEqualTo(1);
+    }
+
+    /** Waits for what the event loop has to do, and for what that leaves to it. */
+    private void awaitEventLoop() {
+        CompletableFuture<Void> reached = new CompletableFuture<>();
+        context.runOnContext(now -> context.runOnContext(later -> reached.complete(null)));
+        reached.join();
+    }
+
     @Test
     void aCaller_leavesAnEndlessChainOfTasksToTheEventLoop() {
         CompletableFuture<Void> onEventLoop = new CompletableFuture<>();
