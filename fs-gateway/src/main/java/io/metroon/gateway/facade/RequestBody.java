@@ -65,9 +65,14 @@ public final class RequestBody {
         return request.response().closed();
     }
 
-    /** Pauses a body and the reads from its socket. Vert.x alone would go on for two dozen reads, a megabyte that nobody has charged. */
+    /**
+     * Pauses a body and the reads from its socket. Vert.x alone would go on for two dozen reads, a megabyte that nobody has charged.
+     * A request that has ended is left alone: over HTTP/2, Vert.x refuses to pause or resume it.
+     */
     public static void pause(HttpServerRequest request) {
-        request.pause();
+        if (!request.isEnded()) {
+            request.pause();
+        }
         if (isPending(request)) {
             readSocket(request, false);
         }
@@ -75,7 +80,9 @@ public final class RequestBody {
 
     public static void resume(HttpServerRequest request) {
         readSocket(request, true);
-        request.resume();
+        if (!request.isEnded()) {
+            request.resume();
+        }
     }
 
     /**

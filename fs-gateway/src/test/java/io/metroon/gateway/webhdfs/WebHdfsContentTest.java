@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.DirectoryContentStore;
+import io.metroon.gateway.Http2Connection;
 import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
 import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import java.net.URI;
 import java.net.URLEncoder;
@@ -21,6 +23,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** APPEND, TRUNCATE and CONCAT, with inline content and chunks. */
 @ExtendWith(VertxExtension.class)
@@ -108,6 +112,38 @@ final class WebHdfsContentTest {
         for (int i = 0; i < 20; i++) {
             metroon.clockMillis.addAndGet(2_000);
             metroon.send("PUT", "/v1/fs/tick?exists=ok");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TRUNCATE&newlength=1, a", "CONCAT&sources=/g, abc"})
+    void anOperationWithoutABody_needsNoLengthOverHttp2(String operation, String content, Vertx vertx) {
+        put("/f", "ab".getBytes(UTF_8));
+        put("/g", "c".getBytes(UTF_8));
+        try (Http2Connection connection = new Http2Connection(vertx, metroon.port)) {
+            Answer answer =
+                    connection.send("POST", "/webhdfs/v1/f?op=" + operation).await();
+
+            assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+            assertThat(read("/f")).asString(UTF_8).isEqualTo(content);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "PUT, /webhdfs/v1/f?op=CREATE&overwrite=true&data=true, 201, ''",
+        "POST, /webhdfs/v1/f?op=APPEND&data=true, 200, ab"
+    })
+    void anEmptyBodyWithACondition_isWrittenOverHttp2(
+            String method, String target, int status, String content, Vertx vertx) {
+        put("/f", "ab".getBytes(UTF_8));
+        try (Http2Connection connection = new Http2Connection(vertx, metroon.port)) {
+            Answer answer = connection
+                    .sendBytes(method, target, Buffer.buffer(), "Content-Length", "0", "If-Match", "*")
+                    .await();
+
+            assertThat(answer.status()).as(answer.text()).isEqualTo(status);
+            assertThat(read("/f")).asString(UTF_8).isEqualTo(content);
         }
     }
 
