@@ -16,6 +16,7 @@ public final class BodyOutput {
     private final HttpServerResponse response;
     private final Bounds bounds;
     private @Nullable Buffer prefix;
+    private Future<Void> lastWrite = Future.succeededFuture();
 
     public BodyOutput(HttpServerResponse response, Bounds bounds) {
         this.response = response;
@@ -35,9 +36,16 @@ public final class BodyOutput {
             prefix = null;
             return write(first).compose(sent -> write(bytes));
         }
-        return response.ended()
-                ? Future.failedFuture("the response has ended")
-                : timed(response.write(bytes), bytes.length());
+        if (response.ended()) {
+            return Future.failedFuture("the response has ended");
+        }
+        lastWrite = response.write(bytes);
+        return timed(lastWrite, bytes.length());
+    }
+
+    /** Whether a {@link #write} waits for the client to read. */
+    public boolean isSending() {
+        return !lastWrite.isComplete();
     }
 
     /** Calls back when the client is gone, for bodies that pause. */

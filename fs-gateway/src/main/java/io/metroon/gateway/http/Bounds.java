@@ -17,7 +17,7 @@ public final class Bounds extends GatewayConfig.Bounds {
      * @param headerBytesMax longest header section, in bytes
      * @param bodyWithin span over which the rate of a request body is measured, and extra time for each write of a
      *     response body
-     * @param idleTimeout how long a connection may be silent; longer than any request may wait
+     * @param idleTimeout how long a connection may be silent while the gateway waits for its client
      * @param drainTimeout how long requests in flight may take when the gateway stops
      * @param timeout how long a request waits for the service if it doesn't say
      * @param shares limits for one client

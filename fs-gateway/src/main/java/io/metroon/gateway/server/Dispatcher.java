@@ -141,7 +141,8 @@ public final class Dispatcher {
         };
         permit.onTransfer(ticket::end);
         request.response().closeHandler(gone -> end.run());
-        answer(request, sender, permit, ticket, facade, resource)
+        Future<Response> answer = answer(request, sender, permit, ticket, facade, resource);
+        IdleGuard.during(request, answer, () -> !RequestBody.isPending(request))
                 .map(response -> charged(request, resource, response, permit))
                 .otherwise(failure ->
                         resource.error(request, HttpErrors.of(failure), facade).at(HttpErrors.revisionOf(failure)))

@@ -39,7 +39,10 @@ public final class HttpServerVerticle extends VerticleBase {
     @Override
     public Future<?> start() {
         return vertx.createHttpServer(options())
-                .connectionHandler(HttpServerVerticle::keepRecordBufferSmall)
+                .connectionHandler(connection -> {
+                    keepRecordBufferSmall(connection);
+                    IdleGuard.addTo(connection);
+                })
                 .invalidRequestHandler(dispatcher::refuseUndecodable)
                 .requestHandler(router)
                 .listen(port, GatewayConfig.listening(config.host()))

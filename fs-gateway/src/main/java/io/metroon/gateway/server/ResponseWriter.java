@@ -73,7 +73,7 @@ public final class ResponseWriter {
         if (endless) {
             measure(request, resource, beganNanos);
         }
-        return writePayload(out, response, head)
+        return writePayload(request, response, head)
                 .recover(failure -> !out.headWritten() && !out.closed()
                         ? writeInstead(
                                 request, resource, resource.error(request, HttpErrors.of(failure), facade), unread)
@@ -92,7 +92,7 @@ public final class ResponseWriter {
     private Future<Void> writeInstead(HttpServerRequest request, Resource resource, Response refusal, boolean unread) {
         request.response().setChunked(false).headers().clear();
         writeHead(request, resource, refusal, unread);
-        return writePayload(request.response(), refusal, false);
+        return writePayload(request, refusal, false);
     }
 
     private void measure(HttpServerRequest request, Resource resource, long beganNanos) {
@@ -122,7 +122,8 @@ public final class ResponseWriter {
         }
     }
 
-    private Future<Void> writePayload(HttpServerResponse out, Response response, boolean head) {
+    private Future<Void> writePayload(HttpServerRequest request, Response response, boolean head) {
+        HttpServerResponse out = request.response();
         if (response.payload() instanceof Whole whole) {
             if (head) {
                 out.headers()
@@ -135,22 +136,26 @@ public final class ResponseWriter {
         }
         if (response.payload() instanceof Measured measured) {
             out.headers().set(HttpHeaders.CONTENT_LENGTH, Long.toString(measured.length()));
-            return head
-                    ? out.end()
-                    : measured.source().writeTo(new BodyOutput(out, bounds)).compose(written -> out.end());
+            return head ? out.end() : produce(request, measured.source());
         }
         if (response.payload() instanceof Streamed streamed && !head) {
-            return stream(out, streamed.source());
+            return stream(request, streamed.source());
         }
         if (response.payload() instanceof Endless endless && !head) {
-            return stream(out, endless.source());
+            return stream(request, endless.source());
         }
         return out.end();
     }
 
-    private Future<Void> stream(HttpServerResponse out, Response.Source source) {
-        out.setChunked(true);
-        return source.writeTo(new BodyOutput(out, bounds)).compose(written -> out.end());
+    private Future<Void> stream(HttpServerRequest request, Response.Source source) {
+        request.response().setChunked(true);
+        return produce(request, source);
+    }
+
+    private Future<Void> produce(HttpServerRequest request, Response.Source source) {
+        BodyOutput body = new BodyOutput(request.response(), bounds);
+        return IdleGuard.during(request, source.writeTo(body), () -> !body.isSending())
+                .compose(written -> request.response().end());
     }
 
     /** Keeps reading for a moment, so that the response isn't lost to a reset, then closes the connection. */

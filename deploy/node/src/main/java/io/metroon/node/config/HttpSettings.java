@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param corsOrigins other origins whose web pages may read responses and change files. Default: none.
  * @param connectionsMax open connections; never more than half of the process's file descriptors. Default:
  *     {@code 4096}.
- * @param idleSeconds how long a connection may be silent. At least 61, since a request may wait for 60. Default:
- *     {@code 75}.
+ * @param idleSeconds how long a connection may be silent; 48 times as long while the node works on a request that has
+ *     arrived whole. At least 61, since a request may wait for 60. Default: {@code 75}.
  * @param requestsMax requests in flight. Default: {@code 4096}.
  * @param requestsOfClientMax requests of one client in flight. Default: half of {@code requestsMax}.
  * @param servedOfClientMax requests of one client that are served at a time while others use the node. Default: four

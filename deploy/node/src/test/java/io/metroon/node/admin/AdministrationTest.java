@@ -7,12 +7,15 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
+import io.metroon.gateway.http.Bounds;
+import io.metroon.gateway.server.GatewayConfig;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -96,6 +99,29 @@ final class AdministrationTest {
             BACKUPS.snapshot.complete(null);
         }
         await().until(() -> BACKUPS.closes.get() == BACKUPS.opens.get());
+    }
+
+    @Test
+    @Tag("full")
+    void aBackup_isSent_ifItsSnapshotTakesLongerThanAConnectionMayBeIdle(Vertx vertx) {
+        PiecewiseBackup slow = new PiecewiseBackup();
+        slow.snapshot = new CompletableFuture<>();
+        Bounds bounds = Bounds.DEFAULT.with(10, Duration.ofMillis(500), Bounds.Shares.DEFAULT);
+        GatewayConfig config =
+                new GatewayConfig("0.1.0-test", "127.0.0.1", 0, 1, bounds, GatewayConfig.Origins.DEFAULT);
+        try (RunningGateway impatient = new RunningGateway(vertx, config, new AdminFacade(CLUSTER, CLUSTER, slow));
+                RawConnection raw = impatient.connect()) {
+            raw.say("GET /v1/backup HTTP/1.1\nHost: localhost\n\n");
+            await().until(() -> slow.opens.get() == 1);
+            try (RawConnection idle = impatient.connect()) {
+                assertThat(idle.say("GET /v1 HTTP/1.1\nHost: localhost\n\n").isClosedByPeer())
+                        .isTrue();
+            }
+
+            slow.snapshot.complete(null);
+
+            assertThat(raw.hear().bytes()).hasSize(4 * PiecewiseBackup.PIECE_BYTES);
+        }
     }
 
     @Test
