@@ -13,10 +13,10 @@ public final class ContentCounts {
     private final long[] missingOnce = new long[Backlog.PARTS];
     private final long[] missingTwice = new long[Backlog.PARTS];
     private final long[] deadlinesMillis = new long[Backlog.PARTS];
+    private final long[] damaged = new long[Backlog.PARTS];
     private long collected;
     private long fetched;
     private long repaired;
-    private long damaged;
 
     ContentCounts() {
         Arrays.fill(deadlinesMillis, Long.MAX_VALUE);
@@ -32,9 +32,21 @@ public final class ContentCounts {
         deadlinesMillis[part] = found.nextDeadlineMillis();
     }
 
-    synchronized void scrubbed(ContentStore.Scrub round) {
-        repaired += round.repaired();
-        damaged = round.damaged();
+    /** Only a scrub of the whole part can tell that earlier damage is gone. */
+    synchronized void scrubbed(int part, ContentStore.Scrub found, boolean whole) {
+        if (found.repaired() > 0 || found.damaged() > damaged[part]) {
+            LOG.error(
+                    "scrub of part {}: {} chunks that were damaged or not here yet were fetched, {} could not be repaired",
+                    part,
+                    found.repaired(),
+                    found.damaged());
+        }
+        repaired += found.repaired();
+        damaged[part] = whole ? found.damaged() : Math.max(damaged[part], found.damaged());
+    }
+
+    synchronized void forgetDamage() {
+        Arrays.fill(damaged, 0);
     }
 
     /** Whether a sweep has seen an unused chunk whose deadline is in this span of the log clock. */
@@ -79,8 +91,8 @@ public final class ContentCounts {
         return repaired;
     }
 
-    /** Chunks that the last whole scrub could not repair. */
+    /** Chunks that the last scrub of each part could not repair. */
     public synchronized long damaged() {
-        return damaged;
+        return Arrays.stream(damaged).sum();
     }
 }

@@ -219,7 +219,12 @@ public final class NodeContent {
         duties.repeat("packing", sweepMillis, packer::round);
         if (config.content().scrubBytesPerSecond() > 0) {
             Scrubber scrubber = new Scrubber(
-                    new NodeDirectory(config.data()).scrubPosition(), config.content(), store, holdings, counts);
+                    new NodeDirectory(config.data()).scrubPosition(),
+                    config.content(),
+                    store,
+                    () -> store.placement().kind(),
+                    holdings,
+                    counts);
             duties.repeat("scrub", scrubber::pauseMillis, scrubber::round);
         }
     }

@@ -1,18 +1,21 @@
 package io.metroon.node.content;
 
 import io.metroon.content.ContentStore;
+import io.metroon.content.ContentStore.Scrub;
+import io.metroon.content.HeldChunks;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ContentSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.function.Supplier;
 
 /** Reads chunks back at a limited rate to find damage. Many terabytes take longer than a node runs, so it notes its place. For one thread. */
 final class Scrubber implements ContentStore.Pace {
-    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
+    private static final int UNKNOWN = -1;
     private static final long POSITION_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int FRESH_SWEEPS = 5;
 
@@ -25,21 +28,34 @@ final class Scrubber implements ContentStore.Pace {
     private final Path position;
     private final ContentSettings settings;
     private final ContentStore store;
+    private final Supplier<Placement.Kind> place;
     private final ContentStore.Holdings holdings;
     private final ContentCounts counts;
 
     /** Whether the last round has covered all chunks, and found no damage. */
     private boolean allSound;
 
+    /** The part to read next. */
+    private int next = UNKNOWN;
+
+    /** The part at which a restart would begin. */
+    private int noted;
+
+    private long notedNanos = System.nanoTime();
+    private Placement.Kind scrubbedPlace;
+
     Scrubber(
             Path position,
             ContentSettings settings,
             ContentStore store,
+            Supplier<Placement.Kind> place,
             ContentStore.Holdings holdings,
             ContentCounts counts) {
         this.position = position;
         this.settings = settings;
         this.store = store;
+        this.place = place;
+        scrubbedPlace = place.get();
         this.holdings = holdings;
         this.counts = counts;
     }
@@ -53,30 +69,47 @@ final class Scrubber implements ContentStore.Pace {
         return Math.max(settings.sweepMillis(), allSound ? Math.min(PAUSE_ROUNDS * roundMillis, longest) : 0);
     }
 
+    /** Goes on to the last part. It stops earlier at a part that this node can't read now, and the next round begins there. */
     void round() throws IOException {
-        byte[] noted = Files.exists(position) ? Files.readAllBytes(position) : new byte[0];
-        int from = noted.length == 1 ? noted[0] & 0xFF : 0;
-        long notedNanos = System.nanoTime();
-        ContentStore.Scrub round = ContentStore.Scrub.NONE;
-        for (int firstByte = from; firstByte < Backlog.PARTS; firstByte++) {
-            if (System.nanoTime() - notedNanos > POSITION_NANOS) {
-                Files.write(position, new byte[] {(byte) firstByte});
-                notedNanos = System.nanoTime();
-            }
-            round = round.plus(store.scrub(firstByte, holdings, this));
-            if (Thread.currentThread().isInterrupted()) {
+        if (next == UNKNOWN) {
+            byte[] bytes = Files.exists(position) ? Files.readAllBytes(position) : new byte[0];
+            noted = bytes.length == 1 ? bytes[0] & 0xFF : 0;
+            next = noted;
+        }
+        allSound = false;
+        boolean sound = next == 0;
+        for (; next < Backlog.PARTS; next++) {
+            notePosition();
+            followPlace();
+            Reading reading = new Reading(next);
+            Scrub found = store.scrub(next, reading, this);
+            boolean whole = reading.wasWhole(found);
+            counts.scrubbed(next, found, whole);
+            if (!whole) {
                 return;
             }
+            sound &= found.repaired() + found.damaged() == 0;
         }
+        next = 0;
+        allSound = sound;
         Files.deleteIfExists(position);
-        counts.scrubbed(round);
-        boolean foundDamage = round.repaired() + round.damaged() > 0;
-        allSound = from == 0 && !foundDamage;
-        if (foundDamage) {
-            LOG.error(
-                    "scrub: {} chunks that were damaged or not here yet were fetched, {} could not be repaired",
-                    round.repaired(),
-                    round.damaged());
+        noted = 0;
+    }
+
+    private void notePosition() throws IOException {
+        if (next != noted && System.nanoTime() - notedNanos > POSITION_NANOS) {
+            notedNanos = System.nanoTime();
+            Files.write(position, new byte[] {(byte) next});
+            noted = next;
+        }
+    }
+
+    /** Damage on the disks says nothing about the bucket that takes their place, and no scrub would ever clear it. */
+    private void followPlace() {
+        Placement.Kind now = place.get();
+        if (now != scrubbedPlace) {
+            scrubbedPlace = now;
+            counts.forgetDamage();
         }
     }
 
@@ -92,5 +125,48 @@ final class Scrubber implements ContentStore.Pace {
     @Override
     public long freshMillis() {
         return FRESH_SWEEPS * settings.sweepMillis();
+    }
+
+    /** The holdings for the scrub of one part. A store doesn't say that it has left chunks out, but its questions show it. */
+    private final class Reading implements ContentStore.Holdings {
+        private final int part;
+        private volatile boolean listed;
+        private volatile boolean toldToStop;
+
+        Reading(int part) {
+            this.part = part;
+        }
+
+        /** A shared store stops when this node doesn't lead. One that is not ready doesn't even ask for its chunks. */
+        boolean wasWhole(Scrub found) {
+            return !toldToStop
+                    && !Thread.currentThread().isInterrupted()
+                    && (listed || !found.equals(Scrub.NONE) || new HeldChunks(part, holdings).peek() == null);
+        }
+
+        @Override
+        public boolean holds(Chunk chunk) {
+            return holdings.holds(chunk);
+        }
+
+        @Override
+        public List<Chunk> held(Chunk after, int chunksMax) {
+            listed = true;
+            return holdings.held(after, chunksMax);
+        }
+
+        @Override
+        public boolean isGarbage(Chunk chunk) {
+            return holdings.isGarbage(chunk);
+        }
+
+        @Override
+        public boolean leads() {
+            boolean leads = holdings.leads();
+            if (!leads) {
+                toldToStop = true;
+            }
+            return leads;
+        }
     }
 }

@@ -1,18 +1,25 @@
 package io.metroon.node.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Scrub;
+import io.metroon.content.HeldChunks;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ContentSettings;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +35,15 @@ class ScrubberTest {
 
     /** What the store finds in each part. */
     private Scrub found = new Scrub(1, 0, 0);
+
+    private final Map<Integer, Scrub> foundInPart = new HashMap<>();
+    private final List<Integer> partsRead = new ArrayList<>();
+    private final ContentCounts counts = new ContentCounts();
+    private int failsOnceIn = -1;
+    private int losesLeadIn = -1;
+    private boolean leads = true;
+    private boolean storeIsReady = true;
+    private Placement.Kind place = Placement.Kind.BUCKET;
 
     @ParameterizedTest
     @CsvSource({
@@ -63,6 +79,83 @@ class ScrubberTest {
     }
 
     @Test
+    void damage_countsAtOnce_andOutlastsAFailureInTheSameRound() throws IOException {
+        Scrubber scrubber = scrubber(MINUTE);
+        foundInPart.put(3, new Scrub(0, 2, 1));
+        failsOnceIn = 200;
+
+        assertThatIOException().isThrownBy(scrubber::round);
+        assertThat(counts.damaged()).isOne();
+
+        scrubber.round();
+        assertThat(counts.damaged()).isOne();
+        assertThat(counts.repaired()).isEqualTo(2);
+        assertThat(partsRead).isEqualTo(parts(0, Backlog.PARTS));
+    }
+
+    @Test
+    void damage_countsUntilItsPartIsReadAgain() throws IOException {
+        Scrubber scrubber = scrubber(MINUTE);
+        foundInPart.put(3, new Scrub(0, 0, 1));
+        scrubber.round();
+        foundInPart.clear();
+
+        losesLeadIn = 3;
+        scrubber.round();
+        assertThat(counts.damaged()).isOne();
+
+        losesLeadIn = -1;
+        leads = true;
+        scrubber.round();
+        assertThat(counts.damaged()).isZero();
+    }
+
+    @Test
+    void aNodeThatLosesTheLead_countsWhatItHasFound_andGoesOnThereWhenItLeadsAgain() throws IOException {
+        Scrubber scrubber = scrubber(MINUTE);
+        foundInPart.put(100, new Scrub(0, 0, 1));
+        losesLeadIn = 100;
+        scrubber.round();
+        scrubber.round();
+        assertThat(counts.damaged()).isOne();
+
+        partsRead.clear();
+        losesLeadIn = -1;
+        leads = true;
+        scrubber.round();
+
+        assertThat(partsRead).isEqualTo(parts(100, Backlog.PARTS));
+        assertThat(counts.damaged()).isOne();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, true", "true, false"})
+    void aNodeThatCannotRead_keepsItsPosition(boolean leading, boolean ready) throws IOException {
+        Path position = Files.write(directory.resolve("position"), new byte[] {(byte) 0x80});
+        leads = leading;
+        storeIsReady = ready;
+
+        assertThat(pauseAfter(scrubber(MINUTE), MINUTE)).isEqualTo(MINUTE);
+
+        assertThat(position).hasBinaryContent(new byte[] {(byte) 0x80});
+    }
+
+    @Test
+    void damageOnTheDisks_noLongerCounts_whenTheContentMovesToABucket() throws IOException {
+        place = Placement.Kind.DISKS;
+        Scrubber scrubber = scrubber(MINUTE);
+        foundInPart.put(3, new Scrub(0, 0, 1));
+        scrubber.round();
+        assertThat(counts.damaged()).isOne();
+
+        place = Placement.Kind.MOVING;
+        storeIsReady = false;
+        scrubber.round();
+
+        assertThat(counts.damaged()).isZero();
+    }
+
+    @Test
     void aDuty_getsTheTimeOfItsLastRound() throws InterruptedException {
         BlockingQueue<Long> took = new LinkedBlockingQueue<>();
         try (Duties duties = new Duties(1, 1_000, () -> false)) {
@@ -87,16 +180,54 @@ class ScrubberTest {
     private Scrubber scrubber(Duration sweep) {
         ContentSettings settings =
                 new ContentSettings(ContentSettings.EMBEDDED, Map.of(), 1, 1_000, 0, sweep.toMillis(), 1);
+        ContentStore store = (ContentStore) Proxy.newProxyInstance(
+                ContentStore.class.getClassLoader(),
+                new Class<?>[] {ContentStore.class},
+                (self, method, arguments) -> scrub((int) arguments[0], (ContentStore.Holdings) arguments[1]));
         return new Scrubber(
-                directory.resolve("position"),
-                settings,
-                finding(ContentStore.class),
-                finding(ContentStore.Holdings.class),
-                new ContentCounts());
+                directory.resolve("position"), settings, store, () -> place, new OneChunkInEachPart(), counts);
     }
 
-    private <T> T finding(Class<T> type) {
-        return type.cast(Proxy.newProxyInstance(
-                type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> found));
+    /** As a bucket does it: the leader reads, and stops without a word when it no longer leads. */
+    private Scrub scrub(int part, ContentStore.Holdings holdings) throws IOException {
+        if (!storeIsReady || !holdings.leads()) {
+            return Scrub.NONE;
+        }
+        if (part == failsOnceIn) {
+            failsOnceIn = -1;
+            throw new IOException("the bucket doesn't answer");
+        }
+        assertThat(new HeldChunks(part, holdings).next()).isNotNull();
+        leads = part != losesLeadIn;
+        if (holdings.leads()) {
+            partsRead.add(part);
+        }
+        return foundInPart.getOrDefault(part, found);
+    }
+
+    private static List<Integer> parts(int from, int before) {
+        return IntStream.range(from, before).boxed().toList();
+    }
+
+    private final class OneChunkInEachPart implements ContentStore.Holdings {
+        @Override
+        public boolean holds(Chunk chunk) {
+            return true;
+        }
+
+        @Override
+        public List<Chunk> held(Chunk after, int chunksMax) {
+            return after.deadlineMillis() == 0 ? List.of(new Chunk(after.hash(), 1, 1)) : List.of();
+        }
+
+        @Override
+        public boolean isGarbage(Chunk chunk) {
+            return false;
+        }
+
+        @Override
+        public boolean leads() {
+            return leads;
+        }
     }
 }
