@@ -15,6 +15,7 @@ import io.vertx.core.http.HttpVersion;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 
 /**
@@ -28,6 +29,8 @@ public final class RequestBody {
     private static final int UNRESERVED_BYTES_MAX = 64 << 10;
     /** After this time a body has only the memory for what has arrived, so that a slow one takes little. */
     private static final long RESERVED_MILLIS = 2_000;
+
+    private static final Set<HttpMethod> WITH_BODY = Set.of(HttpMethod.PUT, HttpMethod.POST, HttpMethod.PATCH);
 
     private final HttpServerRequest request;
     private final RequestMemory memory;
@@ -102,11 +105,13 @@ public final class RequestBody {
         }
     }
 
-    /** How much of a paused body may be in memory: one read from the socket. */
+    /** How much of a paused body may be in memory: one read from the socket, or the window of its stream. */
     public static long pausedBytes(HttpServerRequest request) {
         String length = request.getHeader(HttpHeaders.CONTENT_LENGTH);
         long announced = length == null || length.length() > 18 ? Long.MAX_VALUE : Long.parseLong(length);
-        return isAnnounced(request) ? Math.min(announced, UNRESERVED_BYTES_MAX) : 0;
+        // A paused stream of HTTP/2 doesn't tell whether it has ended with its head, so the method decides.
+        boolean mayBring = isAnnounced(request) || (isPending(request) && WITH_BODY.contains(request.method()));
+        return mayBring ? Math.min(announced, UNRESERVED_BYTES_MAX) : 0;
     }
 
     /**
