@@ -1,12 +1,9 @@
 package io.metroon.client;
 
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /** One use of a transport that all clients with the same settings share. The last use closes it. Thread-safe. */
 final class SharedTransport {
@@ -15,7 +12,8 @@ final class SharedTransport {
     final Transport transport;
     private final Key key;
 
-    private record Key(int connectionsMax, List<String> tlsFiles) {}
+    /** A new client must not get connections that were made with an earlier certificate of the same name. */
+    private record Key(int connectionsMax, String tlsVersion) {}
 
     private SharedTransport(Key key, Transport transport) {
         this.key = key;
@@ -23,8 +21,7 @@ final class SharedTransport {
     }
 
     static SharedTransport acquire(int connectionsMax, Tls tls) {
-        Key key = new Key(
-                connectionsMax, List.of(version(tls.authorities()), version(tls.certificate()), version(tls.key())));
+        Key key = new Key(connectionsMax, tls.version());
         synchronized (USES) {
             Set<SharedTransport> uses = USES.computeIfAbsent(key, first -> new HashSet<>());
             SharedTransport use = new SharedTransport(
@@ -35,11 +32,6 @@ final class SharedTransport {
             uses.add(use);
             return use;
         }
-    }
-
-    /** A new client must not get connections that were made with an earlier certificate of the same name. */
-    private static String version(@Nullable Path file) {
-        return file == null ? "" : file + " " + file.toFile().lastModified();
     }
 
     /** Idempotent. */

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -20,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whom a client trusts behind {@code https://}, and the certificate that it shows. The host name of a server is always
- * compared with its certificate. The files are read with the first request over TLS. Thread-safe.
+ * compared with its certificate. The files are read with the first request over TLS, and again when they have changed. While they
+ * can't be used, as in the middle of a renewal, their last usable content counts. Thread-safe.
  */
 final class Tls {
     /** Trusts the authorities of the JVM, and shows no certificate. */
@@ -29,7 +31,16 @@ final class Tls {
     private final @Nullable Path authorities;
     private final @Nullable Path certificate;
     private final @Nullable Path key;
-    private @Nullable SSLContext context;
+    private @Nullable Loaded loaded;
+
+    /** The content of the files, absent for those that are not given, and the context made of it. */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    record Loaded(
+            String version,
+            byte @Nullable [] authorities,
+            byte @Nullable [] certificate,
+            byte @Nullable [] key,
+            SSLContext context) {}
 
     private Tls(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
         this.authorities = authorities;
@@ -52,27 +63,39 @@ final class Tls {
         return file.toAbsolutePath();
     }
 
-    /** A file with the authorities to trust; absent for those of the JVM. */
-    @Nullable Path authorities() {
-        return authorities;
+    /** Names the files, and changes with them. */
+    String version() {
+        return version(authorities) + '\n' + version(certificate) + '\n' + version(key);
     }
 
-    /** The certificate of this client; absent if it has none. */
-    @Nullable Path certificate() {
-        return certificate;
+    private static String version(@Nullable Path file) {
+        return file == null
+                ? ""
+                : file + " " + file.toFile().lastModified() + " "
+                        + file.toFile().length();
     }
 
-    /** The key of the certificate. */
-    @Nullable Path key() {
-        return key;
+    /** Fails only if the files have never been usable. */
+    synchronized Loaded current() throws IOException {
+        String version = version();
+        Loaded last = loaded;
+        if (last != null && last.version.equals(version)) {
+            return last;
+        }
+        try {
+            loaded = load(version);
+            return loaded;
+        } catch (IOException | UncheckedIOException unusable) {
+            if (last == null) {
+                throw unusable;
+            }
+            return last;
+        }
     }
 
     /** The engine for a new connection. */
-    synchronized SSLEngine engine(String host, int port) throws IOException {
-        if (context == null) {
-            context = context();
-        }
-        SSLEngine engine = context.createSSLEngine(host, port);
+    SSLEngine engine(String host, int port) throws IOException {
+        SSLEngine engine = current().context.createSSLEngine(host, port);
         engine.setUseClientMode(true);
         SSLParameters parameters = engine.getSSLParameters();
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
@@ -80,29 +103,41 @@ final class Tls {
         return engine;
     }
 
-    private SSLContext context() throws IOException {
+    private Loaded load(String version) throws IOException {
+        byte[] trusted = read(authorities);
+        byte[] shown = read(certificate);
+        byte[] secret = read(key);
         try {
             // Not the JVM's default context, which any library can replace by one that trusts everybody.
             SSLContext own = SSLContext.getInstance("TLS");
             own.init(
-                    certificate == null || key == null ? null : VertxStreams.keyManagers(certificate, key),
-                    authorities == null ? null : trustManagers(authorities),
+                    shown == null || secret == null
+                            ? null
+                            : VertxStreams.keyManagers(shown, secret, certificate + " and " + key),
+                    trusted == null ? null : trustManagers(trusted),
                     null);
-            return own;
+            return new Loaded(version, trusted, shown, secret, own);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
     }
 
-    private static TrustManager[] trustManagers(Path authorities) throws IOException {
+    private static byte @Nullable [] read(@Nullable Path file) throws IOException {
+        return file == null ? null : Files.readAllBytes(file);
+    }
+
+    private TrustManager[] trustManagers(byte[] pem) throws IOException {
         // The JDK refuses a file that also has a key.
-        String text = Files.readString(authorities, StandardCharsets.ISO_8859_1)
+        String text = new String(pem, StandardCharsets.ISO_8859_1)
                 .replaceAll("(?s)-----BEGIN (?!CERTIFICATE-).*?-----END [^-]*-----\\s*", "");
         try (InputStream in = new ByteArrayInputStream(text.getBytes(StandardCharsets.ISO_8859_1))) {
             KeyStore trusted = KeyStore.getInstance("PKCS12");
             trusted.load(null, null);
             for (Certificate authority : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
                 trusted.setCertificateEntry("authority-" + trusted.size(), authority);
+            }
+            if (trusted.size() == 0) {
+                throw new CertificateException("none found");
             }
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);

@@ -57,7 +57,7 @@ final class VertxStreams {
     private final Vertx vertx;
     private final HttpClient http;
     private final HttpClient streams;
-    private final ClientSSLOptions tls;
+    private final Tls tls;
 
     /**
      * Streams with their own event loop.
@@ -70,7 +70,7 @@ final class VertxStreams {
     }
 
     VertxStreams(int connectionsMax, Tls tls, AddressResolverOptions names) {
-        this.tls = options(tls);
+        this.tls = tls;
         FileSystemOptions noFileCache =
                 new FileSystemOptions().setFileCachingEnabled(false).setClassPathResolvingEnabled(false);
         List<String> domains = searchDomains(Path.of("/etc/resolv.conf"));
@@ -123,30 +123,28 @@ final class VertxStreams {
                 .build();
     }
 
-    private static ClientSSLOptions options(Tls tls) {
+    /** With the content of the files: Vert.x keeps its connections and contexts by these options, and would read a path only once. */
+    private static ClientSSLOptions options(Tls.Loaded tls) {
         ClientSSLOptions options = new ClientSSLOptions().setHostnameVerificationAlgorithm("HTTPS");
         if (tls.authorities() != null) {
-            options.setTrustOptions(
-                    new PemTrustOptions().addCertPath(tls.authorities().toString()));
+            options.setTrustOptions(new PemTrustOptions().addCertValue(Buffer.buffer(tls.authorities())));
         }
         if (tls.certificate() != null && tls.key() != null) {
-            options.setKeyCertOptions(new PemKeyCertOptions()
-                    .setCertPath(tls.certificate().toString())
-                    .setKeyPath(tls.key().toString()));
+            options.setKeyCertOptions(pem(tls.certificate(), tls.key()));
         }
         return options;
     }
 
-    /** Reads the certificate and the key of a client, in any of the formats that Vert.x knows. */
-    static KeyManager[] keyManagers(Path certificate, Path key) throws IOException {
+    private static PemKeyCertOptions pem(byte[] certificate, byte[] key) {
+        return new PemKeyCertOptions().setCertValue(Buffer.buffer(certificate)).setKeyValue(Buffer.buffer(key));
+    }
+
+    /** Parses the certificate and the key of a client, in any of the formats that Vert.x knows. */
+    static KeyManager[] keyManagers(byte[] certificate, byte[] key, String files) throws IOException {
         try {
-            return new PemKeyCertOptions()
-                    .setCertValue(Buffer.buffer(Files.readAllBytes(certificate)))
-                    .setKeyValue(Buffer.buffer(Files.readAllBytes(key)))
-                    .getKeyManagerFactory(null)
-                    .getKeyManagers();
+            return pem(certificate, key).getKeyManagerFactory(null).getKeyManagers();
         } catch (Exception unusable) {
-            throw new IOException(certificate + " and " + key + " can't be used: " + unusable.getMessage(), unusable);
+            throw new IOException(files + " can't be used: " + unusable.getMessage(), unusable);
         }
     }
 
@@ -169,7 +167,7 @@ final class VertxStreams {
         }
     }
 
-    private RequestOptions options(URI endpoint, HttpCall call, Duration timeout) {
+    private Future<HttpClientRequest> request(HttpClient client, URI endpoint, HttpCall call, Duration timeout) {
         RequestOptions options = new RequestOptions()
                 .setMethod(HttpMethod.valueOf(call.method()))
                 .setHost(endpoint.getHost())
@@ -178,10 +176,14 @@ final class VertxStreams {
                 .setConnectTimeout(Transport.millis(timeout)) // includes the wait for a free connection
                 .setIdleTimeout(Transport.millis(timeout));
         if ("https".equals(endpoint.getScheme())) {
-            options.setSsl(true).setSslOptions(tls);
+            try {
+                options.setSsl(true).setSslOptions(options(tls.current()));
+            } catch (IOException | UncheckedIOException unusable) {
+                return Future.failedFuture(unusable);
+            }
         }
         call.headers().forEach(options::putHeader);
-        return options;
+        return client.request(options);
     }
 
     /** Vert.x counts only bytes that arrive as activity, and would end a request that is still being sent. */
@@ -249,7 +251,7 @@ final class VertxStreams {
     private CompletableFuture<HttpReply> receive(
             HttpClient client, URI endpoint, HttpCall call, Duration firstByte, Duration pause, ByteSink sink) {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-        client.request(options(endpoint, call, firstByte))
+        request(client, endpoint, call, firstByte)
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
                 .onSuccess(request -> request.send()
                         .compose(response -> response.statusCode() == 200 || response.statusCode() == 206
@@ -272,7 +274,7 @@ final class VertxStreams {
     CompletableFuture<HttpReply> upload(
             URI endpoint, HttpCall call, Duration idle, ContentSource source, Executor reader) {
         CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-        http.request(options(endpoint, call, idle))
+        request(http, endpoint, call, idle)
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
                 .onSuccess(request -> {
                     request.exceptionHandler(lost -> {}); // The reply reports it; Vert.x would log it again.

@@ -14,13 +14,19 @@ import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -118,6 +124,38 @@ class TrustTest {
                 .trust(authority.certificate())
                 .certificate(ofClient.certificate(), ofClient.key())
                 .quickStart(true));
+    }
+
+    /** A mount runs for longer than certificates last. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void replacedFiles_countForNewConnections_onceTheyAreUsable(boolean streams, @TempDir Path own) throws IOException {
+        Authority earlier = new Authority(own.resolve("certs"));
+        Issued unused = earlier.create(Life.OF_AUTHORITY);
+        Issued shown = earlier.issue("client", Subject.client("somebody"), Life.OF_CERTIFICATE);
+        Tls tls = Tls.USUAL.trusting(earlier.certificate()).showing(shown.certificate(), shown.key());
+        try (Transport transport = Transport.open(false, 1, tls)) {
+            IntFunction<CompletableFuture<HttpReply>> call = port -> {
+                URI server = URI.create("https://localhost:" + port);
+                HttpCall get = HttpCall.get("/", Map.of("Connection", "close"));
+                return streams
+                        ? transport.upload(
+                                server, get, Duration.ofMinutes(1), InputStream::nullInputStream, Runnable::run)
+                        : transport.send(server, get, Duration.ofMinutes(1));
+            };
+            assertThat(call.apply(open)).failsWithin(Duration.ofMinutes(1));
+
+            Files.write(earlier.certificate(), Files.readAllBytes(authority.certificate()), StandardOpenOption.APPEND);
+            assertThat(call.apply(open).join().status()).isEqualTo(200);
+            assertThat(call.apply(guarded)).failsWithin(Duration.ofMinutes(1));
+
+            Files.writeString(shown.key(), "half written");
+            assertThat(call.apply(open).join().status()).isEqualTo(200);
+
+            Files.copy(ofClient.certificate(), shown.certificate(), StandardCopyOption.REPLACE_EXISTING);
+            Files.copy(ofClient.key(), shown.key(), StandardCopyOption.REPLACE_EXISTING);
+            assertThat(call.apply(guarded).join().status()).isEqualTo(200);
+        }
     }
 
     @Test
