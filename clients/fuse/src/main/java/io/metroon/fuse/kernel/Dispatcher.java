@@ -223,6 +223,15 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
         }
     }
 
+    /** Whether the kernel has sent a request on its own. It may name a caller, but must outlast it. */
+    static boolean isBackground(Header header, ByteBuffer in) {
+        return switch (header.opcode()) {
+            case RELEASE, RELEASEDIR -> true;
+            case WRITE -> (in.getInt(BODY + 20) & WRITE_CACHE) != 0;
+            default -> false;
+        };
+    }
+
     private void write(Caller caller, ByteBuffer in) {
         int length = in.getInt(BODY + 16);
         int how = in.getInt(BODY + 20);

@@ -32,13 +32,16 @@ final class Interrupts {
     /** A request from when it is read until it is answered. */
     final class Call {
         final Header header;
+        private final boolean inBackground;
         private @Nullable Thread thread;
         private boolean interrupted;
         private boolean signalled;
         private boolean interruptible;
         private boolean mayWait;
+        private Runnable onKilled = () -> {};
 
-        private Call(Header header) {
+        private Call(Header header, boolean inBackground) {
+            this.inBackground = inBackground;
             this.header = header;
         }
 
@@ -60,6 +63,18 @@ final class Interrupts {
 
         synchronized boolean isSignalled() {
             return signalled;
+        }
+
+        synchronized boolean isKilled() {
+            return interrupted;
+        }
+
+        /** Runs a short task when its program is found to be dying, perhaps at once. */
+        synchronized void whenKilled(Runnable task) {
+            onKilled = task;
+            if (interrupted) {
+                task.run();
+            }
         }
 
         synchronized boolean mayWait() {
@@ -112,15 +127,19 @@ final class Interrupts {
         }
 
         private synchronized void interrupt() {
+            if (interrupted) {
+                return;
+            }
             interrupted = true;
             if (thread != null) {
                 thread.interrupt();
             }
+            onKilled.run();
         }
     }
 
-    Call add(Header header) {
-        Call call = new Call(header);
+    Call add(Header header, boolean inBackground) {
+        Call call = new Call(header, inBackground);
         calls.put(header.unique(), call);
         return call;
     }
@@ -139,6 +158,13 @@ final class Interrupts {
         call.signal();
         checkLater(call);
         return true;
+    }
+
+    /** Interrupts the requests of all dying programs, for a time in which no INTERRUPT is read. */
+    void checkAll() {
+        calls.values().stream()
+                .filter(call -> !call.inBackground && isDying.test(call.header.caller()))
+                .forEach(Call::interrupt);
     }
 
     private void checkLater(Call call) {

@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
@@ -22,6 +22,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,8 @@ import org.jspecify.annotations.Nullable;
  * <p>The thread that reads a request also serves it, so a cached answer costs no hand-over. One thread is always left to
  * read, or neither an INTERRUPT nor an unlock would arrive while requests wait. It starts another before it serves; if
  * there are {@link #READERS_MAX}, it hands the request to another thread, since all of them may be waiting for one directory. Reads and writes
- * take much memory, so they share a few threads. Waits for locks can last for ever, so only their first try takes a reader.
+ * take much memory, so each kind shares a few threads: a write can wait in the kernel for the page of a read. While these requests fill their
+ * queue, nothing is read, and killed programs are found by looking at all callers. Waits for locks can last for ever, so only their first try takes a reader.
  *
  * <p>The kernel wakes the reader that has waited longest, whose stack and buffer have left the processor's caches if there are many. So
  * the readers that a burst has started end soon after it.
@@ -52,16 +54,17 @@ public final class Session {
     private final Channel channel;
     private final ThreadFactory threads = Pause.Worker::new;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
-    private final Interrupts interrupts = new Interrupts(timer, Caller::isDying);
-    private final ExecutorService transfers = Executors.newFixedThreadPool(TRANSFERS_MAX, threads);
-    private final ExecutorService others = new ThreadPoolExecutor(
+    private final Interrupts interrupts;
+    private final ThreadPoolExecutor reads = transfers(threads);
+    private final ThreadPoolExecutor writes = transfers(threads);
+    private final ThreadPoolExecutor others = new ThreadPoolExecutor(
             0,
             OTHERS_MAX,
             10,
             TimeUnit.SECONDS,
             new SynchronousQueue<>(),
             threads,
-            (task, full) -> transfers.execute(task));
+            (task, full) -> writes.execute(task));
     private final LockWaiters lockWaiters;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -94,12 +97,18 @@ public final class Session {
     }
 
     Session(Channel channel) {
-        this(channel, LOCK_WAITERS_MAX);
+        this(channel, LOCK_WAITERS_MAX, Caller::isDying);
     }
 
-    Session(Channel channel, int lockWaitersMax) {
+    Session(Channel channel, int lockWaitersMax, Predicate<Caller> isDying) {
+        interrupts = new Interrupts(timer, isDying);
         lockWaiters = new LockWaiters(lockWaitersMax, threads);
         this.channel = channel;
+    }
+
+    private static ThreadPoolExecutor transfers(ThreadFactory threads) {
+        return new ThreadPoolExecutor(
+                TRANSFERS_MAX, TRANSFERS_MAX, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
     /** Makes the kernel walk absolute paths, each with a NUL at its end, and waits for that. */
@@ -182,7 +191,7 @@ public final class Session {
                 new Dispatcher(operations, Objects.requireNonNull(notifications).agreed()), activity, failures);
         for (byte[] request : inherited) {
             Header header = Header.of(ByteBuffer.wrap(request).order(ByteOrder.nativeOrder()));
-            reader.handOver(new Queued(interrupts.add(header), request));
+            reader.handOver(new Queued(interrupts.add(header, false), request));
         }
         channel.startReceiving();
         reader.startThread();
@@ -238,7 +247,8 @@ public final class Session {
         channel.close();
         pause.end();
         timer.shutdownNow();
-        transfers.shutdown();
+        reads.shutdown();
+        writes.shutdown();
         ended.complete(null);
     }
 
@@ -300,7 +310,7 @@ public final class Session {
                     }
                 }
                 default -> {
-                    Call call = interrupts.add(header);
+                    Call call = interrupts.add(header, Dispatcher.isBackground(header, slot.bytes()));
                     if (stopReading()) {
                         boolean answered = answer(call, begin(call, slot), slot);
                         // The reply wakes the program. Its next request must not find this thread busy, and start
@@ -341,20 +351,49 @@ public final class Session {
         }
 
         private void handOver(Queued queued) {
-            Opcode opcode = queued.call.header.opcode();
-            queuedBytes.acquireUninterruptibly(queued.request.length);
+            boolean hasRoom = awaitRoom(queued);
             pause.enter();
-            (opcode == Opcode.READ || opcode == Opcode.WRITE ? transfers : others).execute(() -> {
+            Runnable task = () -> {
                 // Only the pages of a slot that are used take memory.
                 try (Channel.Slot own = channel.slot(SLOT_BYTES)) {
                     serve(queued.into(own), begin(queued.call, own), own);
                 } catch (RuntimeException | Error broken) {
                     ended.completeExceptionally(broken);
                 } finally {
-                    queuedBytes.release(queued.request.length);
+                    queuedBytes.release(hasRoom ? queued.request.length : 0);
                     pause.leave();
                 }
+            };
+            if (!hasRoom) {
+                task.run();
+                return;
+            }
+            ThreadPoolExecutor pool = switch (queued.call.header.opcode()) {
+                case READ -> reads;
+                case WRITE -> writes;
+                default -> others;
+            };
+            pool.execute(task);
+            queued.call.whenKilled(() -> {
+                if (pool.remove(task)) {
+                    others.execute(task);
+                }
             });
+        }
+
+        /** False if the request's program is killed first, which ends each wait of the request. */
+        private boolean awaitRoom(Queued queued) {
+            while (!queued.call.isKilled()) {
+                try {
+                    if (queuedBytes.tryAcquire(queued.request.length, 1, TimeUnit.SECONDS)) {
+                        return true;
+                    }
+                } catch (InterruptedException stray) {
+                    // Only the requests that a reader serves can be interrupted.
+                }
+                interrupts.checkAll();
+            }
+            return false;
         }
 
         private void waitForLock(Queued queued, Activity.Request request) {

@@ -21,7 +21,7 @@ public final class LockRequests implements AutoCloseable {
         channel.send(
                 INIT, ++unique, ScriptedChannel.little(64).putInt(7).putInt(45).array());
         try {
-            var unused = new Session(channel, THREADS)
+            var unused = new Session(channel, THREADS, Caller::isDying)
                     .start(
                             false,
                             kernel -> mount,

@@ -56,9 +56,17 @@ final class ScriptedChannel implements Channel {
     }
 
     void send(int opcode, long unique, byte[] body) {
+        send(opcode, unique, 0, body);
+    }
+
+    void send(int opcode, long unique, int pid, byte[] body) {
         int length = Header.BYTES + body.length;
-        ByteBuffer header =
-                little(length).putInt(length).putInt(opcode).putLong(unique).putLong(1);
+        ByteBuffer header = little(length)
+                .putInt(length)
+                .putInt(opcode)
+                .putLong(unique)
+                .putLong(1)
+                .putInt(32, pid);
         requests.add(all(header.position(Header.BYTES).put(body)));
     }
 

@@ -22,13 +22,17 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,6 +44,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SessionTest {
     private static final int LOOKUP = 1;
     private static final int GETATTR = 3;
+    private static final int READ = 15;
+    private static final int WRITE = 16;
     private static final int INIT = 26;
     private static final int OPENDIR = 27;
     private static final int SETLKW = 33;
@@ -68,7 +74,9 @@ class SessionTest {
     private Activity activity = activity(false);
     private final CountDownLatch answerLookups = new CountDownLatch(1);
     private final ScriptedChannel channel = new ScriptedChannel();
-    private final Session session = new Session(channel);
+    private final Set<Integer> killed = ConcurrentHashMap.newKeySet();
+    private final Session session = new Session(channel, 256, caller -> killed.contains(caller.pid()));
+    private volatile CountDownLatch answerWrites = new CountDownLatch(0);
     private volatile String outOfMemory = "";
 
     private Activity activity(boolean traces) {
@@ -104,6 +112,10 @@ class SessionTest {
     }
 
     private @Nullable Object call(String name, Object[] arguments) {
+        if (name.equals("read") && arguments[2] instanceof ByteBuffer && answerWrites.getCount() > 0) {
+            answerWrites.countDown();
+            return null;
+        }
         calls.add(name + Arrays.stream(arguments).map(SessionTest::text).collect(Collectors.joining(" ", "(", ")")));
         if (name.equals(outOfMemory)) {
             throw new OutOfMemoryError("native");
@@ -114,6 +126,8 @@ class SessionTest {
             }
             if (name.equals("lookup") || name.equals("awaitUnlock")) {
                 answerLookups.await();
+            } else if (name.equals("write")) {
+                answerWrites.await();
             }
         } catch (InterruptedException interrupted) {
             throw Errno.EINTR.exception();
@@ -155,6 +169,7 @@ class SessionTest {
     @AfterEach
     void unmount() {
         answerLookups.countDown();
+        answerWrites.countDown();
         channel.requests.add(new byte[0]);
     }
 
@@ -316,6 +331,53 @@ class SessionTest {
                 READDIRPLUS, 4, little(40).putLong(1).putLong(0).putInt(479).array());
 
         assertThat(channel.replies.take().getLong(8)).isEqualTo(4);
+    }
+
+    /** An append drops the last page of its file's readers, which the kernel has locked for a READ. */
+    @Test
+    void writesThatWaitForARead_leaveAThreadForIt() throws Exception {
+        answerWrites = new CountDownLatch(1);
+        started();
+        for (int i = 0; i < 40; i++) {
+            channel.send(WRITE, 100 + 2 * i, new byte[40]);
+        }
+        await().atMost(Duration.ofMinutes(1)).until(() -> calls.size() == 27);
+
+        channel.send(READ, 4, new byte[40]);
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> channel.replies.size() == 41);
+    }
+
+    /** 27 writes have a thread, three wait for one, and the last reader has no room for its own. Nobody reads an INTERRUPT. */
+    @Test
+    @Tag("full")
+    void killedWriters_areAnswered_whileWritesFillAllThreadsAndTheQueue() throws Exception {
+        answerWrites = new CountDownLatch(1);
+        started();
+        for (int pid = 1; pid <= 31; pid++) {
+            // The second stores mapped pages, which its program's death must not lose.
+            channel.send(
+                    WRITE,
+                    2L * pid,
+                    pid,
+                    little(40 + (1 << 20)).putInt(20, pid == 2 ? 1 : 0).array());
+            int sent = pid;
+            await().pollInterval(Duration.ofMillis(2))
+                    .until(() -> channel.requests.isEmpty() && calls.size() == Math.min(27, sent));
+        }
+
+        killed.add(2);
+        for (int pid : List.of(31, 29, 1)) {
+            if (pid != 31) {
+                channel.send(WRITE, 200 + 2L * pid, little(40 + (1 << 20)).array());
+            }
+            killed.add(pid);
+            ByteBuffer reply = channel.replies.poll(30, TimeUnit.SECONDS);
+
+            assertThat(reply).isNotNull();
+            assertThat(reply.getLong(8)).isEqualTo(2L * pid);
+            assertThat(reply.getInt(4)).isEqualTo(-Errno.EINTR.number);
+        }
     }
 
     @Test

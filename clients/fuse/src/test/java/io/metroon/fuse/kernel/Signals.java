@@ -18,7 +18,7 @@ public final class Signals {
             timer.execute(resume);
             return Caller.hasFatalSignal(overlooksHandlers ? STATUS.replace("SigCgt", "") : STATUS);
         });
-        Interrupts.Call call = interrupts.add(new Header(Opcode.OPEN, 1, 1, new Caller(0, 0, 1)));
+        Interrupts.Call call = interrupts.add(new Header(Opcode.OPEN, 1, 1, new Caller(0, 0, 1)), false);
         call.begin();
         interrupts.signal(1);
         try {
