@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -294,6 +295,9 @@ public final class OpenFile implements AutoCloseable {
     }
 
     private Stat writeThrough(long offset, ByteBuffer from) {
+        synchronized (calls.monitor) {
+            files.awaitRoomToWriteThrough();
+        }
         byte[] bytes = new byte[from.remaining()];
         from.get(from.position(), bytes);
         CompletableFuture<List<Outcome>> written = calls.awaited(() -> {
@@ -302,9 +306,11 @@ public final class OpenFile implements AutoCloseable {
             if (bytes.length > WriteQueue.SMALL_BYTES_MAX) {
                 file.queue.seal(); // it can't share a request
             }
+            files.throughBytes += bytes.length;
             return file.queue
-                    .barrier(List.of(new Operation.Write(writer.path(), offset, ByteBuffer.wrap(bytes))))
+                    .change(List.of(new Operation.Write(writer.path(), offset, ByteBuffer.wrap(bytes))))
                     .thenApply(outcomes -> {
+                        files.throughBytes -= bytes.length;
                         MetroonException failure = Calls.failure(outcomes.get(0));
                         // An unknown write could still land on top of a later one, and a stream must not go on behind a
                         // gap.
@@ -382,7 +388,7 @@ public final class OpenFile implements AutoCloseable {
     private Stat change(Operation operation) {
         CompletableFuture<List<Outcome>> changed = calls.awaited(() -> {
             OpenHandle unused = writer();
-            return file.queue.barrier(List.of(operation));
+            return file.queue.change(List.of(operation));
         });
         Outcome.Done unused = result(changed);
         return stat();
@@ -390,7 +396,7 @@ public final class OpenFile implements AutoCloseable {
 
     /** Waits for a barrier, and returns the outcome of its first operation. */
     private Outcome.Done result(CompletableFuture<List<Outcome>> barrier) {
-        Outcome outcome = Waits.change(barrier).get(0);
+        Outcome outcome = file.queue.await(barrier).get(0);
         MetroonException failure = Calls.failure(outcome);
         if (failure == null) {
             return outcome.done();
@@ -511,7 +517,7 @@ public final class OpenFile implements AutoCloseable {
             }
             // Noted first: a lock whose outcome is unknown must be released too.
             OpenFile unused = file.locks.asks(owner, this);
-            return sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)));
+            return sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)), file.queue::change);
         });
         try {
             Outcome.Done unused = result(asked);
@@ -541,8 +547,9 @@ public final class OpenFile implements AutoCloseable {
         unlock(owner, everything(owner));
     }
 
-    private CompletableFuture<List<Outcome>> sendLock(List<Operation> operations) {
-        return file.queue.barrier(operations).thenApply(outcomes -> {
+    private CompletableFuture<List<Outcome>> sendLock(
+            List<Operation> operations, Function<List<Operation>, CompletableFuture<List<Outcome>>> queue) {
+        return queue.apply(operations).thenApply(outcomes -> {
             if (Calls.failure(outcomes.get(0)) == null) {
                 lasting = false; // the loss of a lock must be told
                 for (Operation sent : operations) {
@@ -623,7 +630,7 @@ public final class OpenFile implements AutoCloseable {
             if (whole) {
                 file.locks.forget(owner);
             }
-            released = sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)))
+            released = sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)), file.queue::barrier)
                     .thenApply(outcomes -> {
                         if (whole && Calls.failure(outcomes.get(0)) != null && !through.closed) {
                             OpenFile unused = file.locks.asks(owner, through);
@@ -705,6 +712,10 @@ public final class OpenFile implements AutoCloseable {
     public long lease() {
         OpenHandle held = handle;
         return held == null ? 0 : held.id().lease();
+    }
+
+    Optional<MetroonException> lostWrite() {
+        return Optional.ofNullable(lostWrite);
     }
 
     boolean hasUntoldLoss() {
@@ -794,7 +805,7 @@ public final class OpenFile implements AutoCloseable {
                 return CompletableFuture.completedFuture(null);
             }
             last.add(held.close());
-            return sendLock(last).thenAccept(outcomes -> {
+            return sendLock(last, file.queue::barrier).thenAccept(outcomes -> {
                 Outcome outcome = outcomes.get(outcomes.size() - 1);
                 if (options.sole() && lostWrite == null) {
                     lostWrite = Calls.failure(outcome); // another writer has taken over, or can't yet

@@ -29,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -80,6 +81,8 @@ public final class OpenFiles implements AutoCloseable {
     final DiskCache disk;
     final Credits credits;
     final Losses losses = new Losses();
+    /** Of the writes that pass the buffers, until they have ended. */
+    long throughBytes;
 
     private final LongSupplier nanoClock;
     private final @Nullable ScheduledExecutorService timer;
@@ -532,18 +535,21 @@ public final class OpenFiles implements AutoCloseable {
      */
     public Stat setAttributes(long inode, MetroonPath path, Attributes attributes) {
         Operation set = new Operation.SetAttributes(path, false, attributes, Precondition.NONE);
+        AtomicReference<@Nullable SharedFile> open = new AtomicReference<>();
         CompletableFuture<Stat> answer = calls.awaited(() -> {
             SharedFile file = byInode.get(inode);
+            open.set(file);
             if (file != null && file.defer(attributes)) {
                 return CompletableFuture.completedFuture(file.stat(path));
             }
             return file == null
                     ? calls.client.execute(set).thenApply(done -> merge(done.entry()))
                     : file.queue
-                            .barrier(List.of(set))
+                            .change(List.of(set))
                             .thenApply(outcomes -> merge(outcomes.get(0).entry()));
         });
-        return Waits.change(answer);
+        SharedFile file = open.get();
+        return file == null ? Waits.change(answer) : file.queue.await(answer);
     }
 
     /**
@@ -666,6 +672,19 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** Waits until the writes that pass the buffers take less than these may. They stay after their callers were interrupted. */
+    void awaitRoomToWriteThrough() {
+        while (throughBytes >= budget.limit) {
+            try {
+                calls.monitor.wait();
+            } catch (InterruptedException stopped) {
+                if (!Interrupts.defer()) {
+                    throw Waits.interrupted();
+                }
+            }
+        }
+    }
+
     /** Waits until the buffers have room for one piece of a write. */
     void awaitRoom(boolean begun) {
         while (!budget.hasRoom()) {
@@ -763,13 +782,24 @@ public final class OpenFiles implements AutoCloseable {
     public void close() {
         List<OpenFile> opens = new ArrayList<>();
         List<CompletableFuture<?>> closes = new ArrayList<>();
+        List<MetroonException> lost = new ArrayList<>();
         synchronized (calls.monitor) {
             all().forEach(file -> opens.addAll(file.opens));
             opens.forEach(open -> closes.add(open.startClose()));
+            // A close may have begun in another thread, which takes the failure as soon as it has the monitor.
+            for (SharedFile file : all()) {
+                List<OpenFile> closing = List.copyOf(file.opens);
+                closes.add(file.queue
+                        .flush()
+                        .thenRun(() -> closing.forEach(open -> open.lostWrite().ifPresent(lost::add))));
+            }
         }
         try {
             closes.forEach(Waits::change);
             opens.forEach(OpenFile::close);
+            if (!lost.isEmpty()) {
+                throw lost.get(0).copy();
+            }
         } finally {
             CompletableFuture<?> ended;
             synchronized (calls.monitor) {

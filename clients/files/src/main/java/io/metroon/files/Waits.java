@@ -50,7 +50,7 @@ final class Waits {
         } catch (ExecutionException failed) {
             throw cause(failed).copy();
         } catch (InterruptedException | TimeoutException unanswered) {
-            throw new OutcomeUnknownException("", "interrupted while waiting for the reply");
+            throw new OutcomeUnknownException("", "interrupted while waiting for the reply", result);
         } finally {
             Thread.currentThread().interrupt();
         }

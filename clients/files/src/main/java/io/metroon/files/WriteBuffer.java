@@ -36,7 +36,7 @@ final class WriteBuffer {
         /** The most that is buffered after one look at the room. */
         final int pieceBytes;
 
-        private final long limit;
+        final long limit;
         /**
          * Arrays of full ranges that are stored. New ones would live just long enough to be promoted, and then need a full collection. They are
          * weakly reachable, so they don't count as used. An array is made only when there is none, so they are never more than fit at once.

@@ -7,9 +7,11 @@ import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
 import io.metroon.files.WriteBuffer.Range;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -21,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +41,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When a write fails, the unsent ones of its lease are dropped: they would leave a gap in the file, and a write whose outcome
  * is unknown could still overtake them.
+ *
+ * <p>A {@linkplain #change change} that is not sent yet is withdrawn when its caller gives up, or has waited for the timeout behind a request
+ * that got no answer. Unlocks and closes always go out.
  */
 final class WriteQueue {
     /** The most that the cluster accepts as one operation of a batch. */
@@ -83,10 +89,12 @@ final class WriteQueue {
         void failed(LeaseKeeper.Held lease, MetroonException failure);
     }
 
+    private record Waiter(Thread thread, LongSupplier waitedNanos) {}
+
     private static final class Request {
         private final @Nullable OpenHandle writer;
         private final List<Range> ranges;
-        private final List<Operation> behind;
+        private List<Operation> behind;
         private final CompletableFuture<List<Outcome>> answered = new CompletableFuture<>();
         private Attributes attributes;
         private boolean sent;
@@ -94,6 +102,10 @@ final class WriteQueue {
         private long minSize;
         /** Whether a write has failed while it was in flight. */
         private boolean abandoned;
+        /** Absent unless the operations behind its ranges may be withdrawn. */
+        private @Nullable Waiter waiter;
+        /** The outcomes of these operations, once they are withdrawn. */
+        private @Nullable List<Outcome> withdrawn;
 
         Request(@Nullable OpenHandle writer, List<Range> ranges, Attributes attributes, List<Operation> behind) {
             this.writer = writer;
@@ -214,6 +226,50 @@ final class WriteQueue {
 
     /** Queues what is buffered, and behind it these operations. Completes with their outcomes, under the monitor. */
     CompletableFuture<List<Outcome>> barrier(List<Operation> operations) {
+        return barrier(operations, null);
+    }
+
+    /** A barrier that this thread is going to {@link #await}. */
+    CompletableFuture<List<Outcome>> change(List<Operation> operations) {
+        return barrier(operations, new Waiter(Thread.currentThread(), calls.stopwatch()));
+    }
+
+    /** Waits for a barrier, or for what follows from it. Call it without the monitor. */
+    <T> T await(CompletableFuture<T> result) {
+        try {
+            return Waits.change(result);
+        } catch (OutcomeUnknownException unknown) {
+            synchronized (calls.monitor) {
+                Thread caller = Thread.currentThread();
+                if (withdraw(waiter -> waiter.thread.equals(caller), "interrupted while waiting")) {
+                    throw Waits.interrupted();
+                }
+            }
+            throw unknown;
+        }
+    }
+
+    /** Returns whether there was such a change. The writes that it would have taken along stay. */
+    private boolean withdraw(Predicate<Waiter> chosen, String reason) {
+        List<Request> unsent = requests.stream()
+                .filter(request -> !request.sent && request.waiter != null && chosen.test(request.waiter))
+                .toList();
+        for (Request request : unsent) {
+            request.withdrawn =
+                    Collections.nCopies(request.behind.size(), new Outcome.Failed(new UnavailableException(reason)));
+            request.behind = List.of();
+            request.waiter = null;
+        }
+        for (Request request : unsent) {
+            if (!request.sent && request.operations().isEmpty()) {
+                finish(request, List.of());
+            }
+        }
+        pump();
+        return !unsent.isEmpty();
+    }
+
+    private CompletableFuture<List<Outcome>> barrier(List<Operation> operations, @Nullable Waiter waiter) {
         if (hasOverslept()) {
             requireUnchanged(Objects.requireNonNull(writer));
         }
@@ -233,6 +289,7 @@ final class WriteQueue {
             bytes += range.length;
         }
         Request last = new Request(writer, small, deferred, operations);
+        last.waiter = waiter;
         deferred = Attributes.NONE;
         writer = null;
         requests.add(last);
@@ -285,13 +342,18 @@ final class WriteQueue {
                 finish(request, List.of());
             } else {
                 send(operations, outcomes -> {
-                    if (request.minSize > 0
-                            && !request.abandoned
-                            && Waits.isRefusal(Calls.failure(outcomes.get(0)), ErrorCode.ECONDITION)) {
+                    MetroonException failure = Calls.failure(outcomes.get(0));
+                    if (request.minSize > 0 && !request.abandoned && Waits.isRefusal(failure, ErrorCode.ECONDITION)) {
                         request.sent = false;
                         keepOrder();
                     } else {
                         finish(request, outcomes);
+                    }
+                    if (failure != null && !(failure instanceof RefusedException)) {
+                        long timeout = calls.client.timeout().toNanos();
+                        boolean unused = withdraw(
+                                waiter -> waiter.waitedNanos.getAsLong() >= timeout,
+                                "an earlier change of the file got no answer: " + failure.getMessage());
                     }
                     pump();
                 });
@@ -387,7 +449,8 @@ final class WriteQueue {
             }
         }
         calls.monitor.notifyAll();
-        request.answered.complete(outcomes.subList(own, outcomes.size()));
+        request.answered.complete(
+                request.withdrawn != null ? request.withdrawn : outcomes.subList(own, outcomes.size()));
     }
 
     private void noteOwn(Stat stat) {

@@ -11,6 +11,7 @@ import io.metroon.client.Bytes;
 import io.metroon.client.HeldLock;
 import io.metroon.client.Lease;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
@@ -866,6 +867,84 @@ class OpenFilesTest {
             relay.release();
             assertThat(read(file)).isEqualTo("late");
         }
+    }
+
+    /** They would stay on the heap, and land long after their programs have died. */
+    @Test
+    @Tag("full")
+    void interruptedChangesThatWereNotSent_areWithdrawn_butNotTheWritesBeforeThem() {
+        OpenFile file = files.open(A, CREATE);
+        relay.hold();
+        CompletableFuture<Boolean> first = new CompletableFuture<>();
+        Thread unused = waiting(() -> file.append(text("first")), first);
+        file.write(5, text(", buffered"));
+        for (Runnable change : List.<Runnable>of(
+                () -> file.append(text("late")),
+                () -> file.truncate(1),
+                () -> file.tryLock(lock(1, RangeLock.Type.EXCLUSIVE)),
+                () -> files.setAttributes(file.stat().inode(), A, Attributes.NONE.size(2)))) {
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            waiting(change, ended).interrupt();
+            assertThatThrownBy(ended::join).hasCauseInstanceOf(UnavailableException.class);
+        }
+        relay.release();
+        file.flush();
+
+        assertThat(direct.readString(A)).isEqualTo("first, buffered");
+        assertThat(file.conflict(lock(2, RangeLock.Type.EXCLUSIVE))).isEmpty();
+    }
+
+    @Test
+    @Tag("full")
+    void interruptedAppendsThatWereSent_takeNoMoreThanTheBuffers() {
+        List<OpenFile> logs = IntStream.range(0, 3)
+                .mapToObj(i -> files.open(MetroonPath.of("/" + i), CREATE))
+                .toList();
+        relay.hold();
+
+        for (OpenFile log : logs) {
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            waiting(() -> log.append(ByteBuffer.allocate(MIB)), ended).interrupt();
+            assertThatThrownBy(ended::join)
+                    .hasCauseInstanceOf(
+                            logs.indexOf(log) < 2 ? OutcomeUnknownException.class : UnavailableException.class);
+        }
+
+        relay.release();
+        assertThat(logs.get(2).append(text("x"))).isZero();
+    }
+
+    @Test
+    @Tag("full")
+    void changesThatHaveWaitedForTheTimeoutBehindAnother_failWithIt() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)))) {
+            OpenFile file = impatient.open(A, CREATE);
+            relay.hold();
+            List<CompletableFuture<Boolean>> appends =
+                    Stream.generate(CompletableFuture<Boolean>::new).limit(3).toList();
+            appends.forEach(ended -> waiting(() -> file.append(text("x")), ended));
+            nanos.addAndGet(Duration.ofSeconds(3).toNanos());
+
+            assertThatThrownBy(appends.get(0)::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+
+            assertThat(appends.subList(1, 3))
+                    .allSatisfy(
+                            ended -> assertThatThrownBy(ended::join).hasCauseInstanceOf(UnavailableException.class));
+        }
+    }
+
+    /** As when a mount ends while the release of a killed program's file waits. */
+    @Test
+    @Tag("full")
+    void closingAll_tellsOfLostWrites_alsoOfAFileWhoseCloseHasBegun() throws IOException {
+        OpenFiles impatient = over(client.within(Duration.ofSeconds(3)));
+        OpenFile file = impatient.open(A, CREATE);
+        file.write(0, text("lost"));
+        relay.close();
+        Thread unused = waiting(file::close, new CompletableFuture<>());
+
+        assertThatThrownBy(impatient::close).isInstanceOf(MetroonException.class);
     }
 
     @Test

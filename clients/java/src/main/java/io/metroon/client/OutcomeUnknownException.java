@@ -1,5 +1,8 @@
 package io.metroon.client;
 
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
 /**
  * A change was sent, but no node replied in time: it took effect once or not at all. To find out, repeat the HTTP
  * request with the same idempotency key within 24 hours. It never takes effect twice. Calls that were sent together are
@@ -9,6 +12,7 @@ public final class OutcomeUnknownException extends MetroonException {
     private static final long serialVersionUID = 1L;
 
     private final String key;
+    private final transient @Nullable CompletableFuture<?> call;
 
     /**
      * Creates the exception.
@@ -17,8 +21,22 @@ public final class OutcomeUnknownException extends MetroonException {
      * @param message description of the failure, one sentence
      */
     public OutcomeUnknownException(String key, String message) {
+        this(key, message, null);
+    }
+
+    /** The same for a caller that has stopped waiting for a call, which completes this future when it ends. */
+    public OutcomeUnknownException(String key, String message, @Nullable CompletableFuture<?> call) {
         super(message);
         this.key = key;
+        this.call = call;
+    }
+
+    /**
+     * Completes when the client has stopped sending the change. After an interrupt it goes on until there is an answer or the timeout ends, so a
+     * later change that must not be overtaken waits for this. Never fails.
+     */
+    public CompletableFuture<Void> attemptsEnded() {
+        return call == null ? CompletableFuture.completedFuture(null) : call.handle((result, failure) -> null);
     }
 
     /** The idempotency key of the request; empty if the caller was interrupted before it was sent. */
@@ -28,6 +46,6 @@ public final class OutcomeUnknownException extends MetroonException {
 
     @Override
     OutcomeUnknownException withoutCause() {
-        return new OutcomeUnknownException(key, String.valueOf(getMessage()));
+        return new OutcomeUnknownException(key, String.valueOf(getMessage()), call);
     }
 }

@@ -76,7 +76,7 @@ final class Pending<T> {
             Thread.currentThread().interrupt();
             throw key == null
                     ? new UnavailableException("interrupted while waiting")
-                    : new OutcomeUnknownException(key.get(), "interrupted while waiting for the reply");
+                    : new OutcomeUnknownException(key.get(), "interrupted while waiting for the reply", raw);
         }
     }
 
