@@ -2,7 +2,7 @@ package io.metroon.fuse;
 
 import java.io.IOException;
 
-/** Changes that a mount has answered under a delegation are not stored, or it is not known whether they are. */
+/** Changes that a mount has answered, under a delegation or as buffered writes, are not stored, or it is not known whether they are. */
 public final class LostChangesException extends IOException {
     private static final long serialVersionUID = 1L;
 

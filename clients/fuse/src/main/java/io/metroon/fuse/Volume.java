@@ -1,6 +1,7 @@
 package io.metroon.fuse;
 
 import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonException;
 import io.metroon.client.Octets;
 import io.metroon.client.ReadMode;
 import io.metroon.files.DiskCache;
@@ -348,6 +349,11 @@ final class Volume {
         try {
             Optional.ofNullable(delegations).flatMap(Delegations::close).ifPresent(found -> loss = exception(found));
             files.close();
+        } catch (MetroonException unstored) {
+            loss = Objects.requireNonNullElseGet(
+                    loss,
+                    () -> new LostChangesException(
+                            "writes to open files may be lost: " + unstored.getMessage(), unstored));
         } finally {
             threads.shutdownNow();
         }

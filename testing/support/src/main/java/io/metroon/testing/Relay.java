@@ -8,6 +8,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +24,8 @@ public final class Relay implements AutoCloseable {
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
+    private volatile String heldText = "";
+    private volatile CompletableFuture<Void> earlierGate = gate;
     private volatile CompletableFuture<Void> replyGate = CompletableFuture.completedFuture(null);
 
     public Relay(String node) {
@@ -52,7 +55,25 @@ public final class Relay implements AutoCloseable {
     }
 
     public void hold() {
+        heldText = "";
         gate = new CompletableFuture<>();
+    }
+
+    /** Lets reads pass. */
+    public void holdChanges() {
+        heldText = "Idempotency-Key";
+        gate = new CompletableFuture<>();
+    }
+
+    /** Whether a request is held. */
+    public boolean holds() {
+        return gate.getNumberOfDependents() > 0;
+    }
+
+    /** Holds only the requests that have arrived so far, as a node does that hangs while others work. */
+    public void passLaterRequests() {
+        earlierGate = gate;
+        gate = CompletableFuture.completedFuture(null);
     }
 
     public void holdReplies() {
@@ -62,6 +83,7 @@ public final class Relay implements AutoCloseable {
     public void release() {
         replyGate.complete(null);
         gate.complete(null);
+        earlierGate.complete(null);
     }
 
     private void pass(Socket from, Socket to, boolean requests) throws IOException {
@@ -72,7 +94,12 @@ public final class Relay implements AutoCloseable {
             byte[] bytes = new byte[64 << 10];
             for (int length = in.read(bytes); length > 0; length = in.read(bytes)) {
                 replyBytes.addAndGet(requests ? 0 : length);
-                (requests ? gate : replyGate).join();
+                if (!requests) {
+                    replyGate.join();
+                } else if (heldText.isEmpty()
+                        || new String(bytes, 0, length, StandardCharsets.ISO_8859_1).contains(heldText)) {
+                    gate.join();
+                }
                 if (!requests && loseNextReply.getAndSet(false)) {
                     return;
                 }

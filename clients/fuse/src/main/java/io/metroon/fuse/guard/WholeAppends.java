@@ -58,7 +58,19 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
         if (record.bytes.put(from).hasRemaining()) {
             begun.put(handle, record);
         } else {
+            sendComplete(handle, record);
+        }
+    }
+
+    /** A program that is killed during the last piece has been told of none. Others may share its descriptor. */
+    private void sendComplete(long handle, Begun record) {
+        try {
             send(handle, record);
+        } catch (ErrnoException refused) {
+            if (refused.errno() == Errno.EINTR || Thread.currentThread().isInterrupted()) {
+                failed.remove(handle);
+            }
+            throw refused;
         }
     }
 

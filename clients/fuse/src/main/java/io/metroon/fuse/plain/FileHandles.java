@@ -349,6 +349,7 @@ public final class FileHandles implements Operations.Files<Request> {
     public void write(Request request, long number, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         Handle handle = handle(number);
         Inodes.requireSize(offset, from.remaining());
+        remote.abandoned.awaitAt(handle.node);
         dropPrivileges(request, handle.node, clearsSetId);
         if ((flags & O_APPEND) == 0) {
             change(handle, file -> {
@@ -449,6 +450,7 @@ public final class FileHandles implements Operations.Files<Request> {
             throw Errno.EOPNOTSUPP.exception();
         }
         Inodes.requireSize(offset, length);
+        remote.abandoned.awaitAt(handle(number).node);
         change(handle(number), file -> {
             if ((mode & (PUNCH_HOLE | ZERO_RANGE)) != 0) {
                 file.punchHole(offset, length);
@@ -474,6 +476,7 @@ public final class FileHandles implements Operations.Files<Request> {
     public long copy(long source, long target, long length) {
         requireWorthSharing(size(source), length);
         Handle to = handle(target);
+        remote.abandoned.awaitAt(to.node);
         // Only a write tells whether its program may leave the privileges of a file.
         if (size(target) > 0 || Inodes.hasPrivileges(to.node.stat)) {
             throw Errno.EOPNOTSUPP.exception();

@@ -101,7 +101,7 @@ public record FileSystem(
 
     @Override
     public void access(long id, int rights) {
-        Node node = (rights & WRITE) == 0 ? cache.node(id) : inodes.writable(id);
+        Node node = (rights & WRITE) == 0 ? cache.node(id) : inodes.live(id);
         if (!inodes.owners().allows(remote.stat(node), rights)) {
             throw Errno.EACCES.exception();
         }

@@ -41,8 +41,15 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
     /** The namespace keeps nanoseconds in 64 bits. Like a local file system, the mount moves other times into its range. */
     private static final long SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000 - 1;
 
-    /** A node that a request is about to change. */
+    /** A node that a request is about to change, behind the {@link AbandonedChanges}. */
     public Node writable(long id) {
+        Node node = live(id);
+        remote.abandoned.awaitAtOrAbove(node);
+        return node;
+    }
+
+    /** A node that is in no snapshot. */
+    Node live(long id) {
         Node node = cache.node(id);
         if (!node.isLive()) {
             throw Errno.EROFS.exception();

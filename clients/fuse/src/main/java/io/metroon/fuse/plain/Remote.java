@@ -8,6 +8,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
@@ -49,6 +50,7 @@ public class Remote implements Feed.OwnChanges {
     public final OpenFiles files;
     public final PageBudget pages = new PageBudget();
     final Gates gates = new Gates();
+    final AbandonedChanges abandoned;
     private final Cache cache;
     private final BiConsumer<String, Throwable> failures;
 
@@ -67,6 +69,7 @@ public class Remote implements Feed.OwnChanges {
         this.cache = cache;
         this.failures = failures;
         names = new ChangingNames(cache.clock);
+        abandoned = new AbandonedChanges(cache);
     }
 
     /** Calls with the anchored path of a node. */
@@ -93,6 +96,9 @@ public class Remote implements Feed.OwnChanges {
             try {
                 return moves == 0 ? attempt.get() : gates.withoutRenames(attempt);
             } catch (MetroonException failure) {
+                if (failure instanceof OutcomeUnknownException unknown) {
+                    abandoned.add(nodes, unknown);
+                }
                 if (failure instanceof RefusedException refused
                         && refused.isConditionFailed()
                         && paths.stream()
