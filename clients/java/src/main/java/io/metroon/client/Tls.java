@@ -9,14 +9,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.util.Map;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class Tls {
     /** Trusts the authorities of the JVM, and shows no certificate. */
     static final Tls USUAL = new Tls(null, null, null);
+
+    /** By the algorithm of a key. */
+    private static final Map<String, String> SIGNATURES =
+            Map.of("RSA", "SHA256withRSA", "EC", "SHA256withECDSA", "EdDSA", "EdDSA");
 
     private final @Nullable Path authorities;
     private final @Nullable Path certificate;
@@ -83,7 +91,7 @@ final class Tls {
             return last;
         }
         try {
-            loaded = load(version);
+            loaded = load(version, last != null);
             return loaded;
         } catch (IOException | UncheckedIOException unusable) {
             if (last == null) {
@@ -103,23 +111,39 @@ final class Tls {
         return engine;
     }
 
-    private Loaded load(String version) throws IOException {
+    private Loaded load(String version, boolean checksPair) throws IOException {
         byte[] trusted = read(authorities);
         byte[] shown = read(certificate);
         byte[] secret = read(key);
         try {
             // Not the JVM's default context, which any library can replace by one that trusts everybody.
             SSLContext own = SSLContext.getInstance("TLS");
-            own.init(
-                    shown == null || secret == null
-                            ? null
-                            : VertxStreams.keyManagers(shown, secret, certificate + " and " + key),
-                    trusted == null ? null : trustManagers(trusted),
-                    null);
+            KeyManager[] keys = shown == null || secret == null
+                    ? null
+                    : VertxStreams.keyManagers(shown, secret, certificate + " and " + key);
+            if (checksPair && keys != null && !isPair((X509KeyManager) keys[0])) {
+                throw new IOException(key + " is not the key of " + certificate);
+            }
+            own.init(keys, trusted == null ? null : trustManagers(trusted), null);
             return new Loaded(version, trusted, shown, secret, own);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }
+    }
+
+    /** A renewal replaces two files, one after the other. */
+    private static boolean isPair(X509KeyManager keys) throws GeneralSecurityException {
+        for (Map.Entry<String, String> kind : SIGNATURES.entrySet()) {
+            String alias = keys.chooseClientAlias(new String[] {kind.getKey()}, null, null);
+            if (alias != null) {
+                Signature signature = Signature.getInstance(kind.getValue());
+                signature.initSign(keys.getPrivateKey(alias));
+                byte[] signed = signature.sign();
+                signature.initVerify(keys.getCertificateChain(alias)[0].getPublicKey());
+                return signature.verify(signed);
+            }
+        }
+        return true;
     }
 
     private static byte @Nullable [] read(@Nullable Path file) throws IOException {

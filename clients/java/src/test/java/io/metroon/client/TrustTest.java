@@ -155,6 +155,12 @@ class TrustTest {
             Files.copy(ofClient.certificate(), shown.certificate(), StandardCopyOption.REPLACE_EXISTING);
             Files.copy(ofClient.key(), shown.key(), StandardCopyOption.REPLACE_EXISTING);
             assertThat(call.apply(guarded).join().status()).isEqualTo(200);
+
+            Issued next = earlier.issue("next", Subject.client("somebody"), Life.OF_CERTIFICATE);
+            Files.copy(next.certificate(), shown.certificate(), StandardCopyOption.REPLACE_EXISTING);
+            assertThat(call.apply(guarded).join().status())
+                    .as("with a certificate whose key is still to come")
+                    .isEqualTo(200);
         }
     }
 
