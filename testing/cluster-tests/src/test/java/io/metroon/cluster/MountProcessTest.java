@@ -116,6 +116,26 @@ class MountProcessTest {
                 .until(() -> supervisor.info().command().isEmpty());
     }
 
+    /** As on a local disk that is full or has turned read-only. */
+    @Test
+    void aProcessThatCannotWriteItsPidFile_stillTakesOver() throws Exception {
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        cluster.run("mkdir", "/unwritable");
+        Path mounted = mounts.mount("/unwritable", "m");
+        mounts.sh("echo kept > m/file");
+        ProcessHandle first = mounts.process("m");
+        mounts.sh("cd .metroon/mounts/m-* && rm pid && mkdir -p pid/in-the-way");
+
+        first.destroyForcibly();
+
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.logs().contains("goes on without"));
+        assertThat(mounts.sh("echo more >> m/file && cat m/file")).isEqualTo("kept\nmore\n");
+        mounts.sh("rm -r .metroon/mounts/m-*/pid");
+        mounts.unmount(mounted);
+    }
+
     /** The script takes the lock that the next process needs, and so keeps it from serving. */
     @Test
     void withoutAProcess_callsFailAfterTheTimeout_andAFileThatIsClosedMeanwhileLosesItsLock() throws Exception {

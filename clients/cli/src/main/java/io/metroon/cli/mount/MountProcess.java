@@ -143,6 +143,16 @@ record MountProcess(MountPoint point, Path state) {
 
     /** Serves a mount in this process until it is unmounted, the process is told to end, or another has {@code wanted} it. */
     void serve(Mount mount, BooleanSupplier wanted, Terminal terminal, Runnable ready) throws IOException {
+        serve(mount, wanted, terminal, ready, false);
+    }
+
+    /** The same for a mount that programs are using, which a full or read-only local disk must not end. */
+    void serveInherited(Mount mount, BooleanSupplier wanted, Terminal terminal) throws IOException {
+        serve(mount, wanted, terminal, () -> {}, true);
+    }
+
+    private void serve(Mount mount, BooleanSupplier wanted, Terminal terminal, Runnable ready, boolean inherited)
+            throws IOException {
         CounterFile counters = new CounterFile(counters(), mount::counters);
         // Emptied at the end, since this process may serve again and needs the heap for that.
         AtomicReference<@Nullable Runnable> atExit = new AtomicReference<>(() -> {
@@ -152,12 +162,8 @@ record MountProcess(MountPoint point, Path state) {
         Runtime.getRuntime()
                 .addShutdownHook(
                         new Thread(() -> Optional.ofNullable(atExit.get()).ifPresent(Runnable::run)));
-        Files.createDirectories(state);
-        Files.deleteIfExists(pid());
-        try (FileChannel file = FileChannel.open(pid(), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            var unused = file.lock();
+        try (FileChannel file = inherited ? pidFileIfPossible(terminal) : pidFile()) {
             MountPoint.leaveWorkingDirectory();
-            file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
             ready.run();
             ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
             try (counters) {
@@ -176,6 +182,33 @@ record MountProcess(MountPoint point, Path state) {
             }
             atExit.set(null);
             tidyIfLast();
+        }
+    }
+
+    /** Makes a new file that names this process, and locks it. */
+    private FileChannel pidFile() throws IOException {
+        Files.createDirectories(state);
+        Files.deleteIfExists(pid());
+        FileChannel file = FileChannel.open(pid(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        try {
+            var unused = file.lock();
+            file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+            return file;
+        } catch (IOException failed) {
+            file.close();
+            Files.deleteIfExists(pid());
+            throw failed;
+        }
+    }
+
+    private FileChannel pidFileIfPossible(Terminal terminal) throws IOException {
+        try {
+            return pidFile();
+        } catch (IOException unwritable) {
+            terminal.err()
+                    .println("metroon: the mount goes on without " + pid()
+                            + ", so run sync on it before you unmount it: " + unwritable);
+            return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
         }
     }
 

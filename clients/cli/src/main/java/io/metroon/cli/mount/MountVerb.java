@@ -205,7 +205,7 @@ public final class MountVerb implements Callable<Integer> {
                 }
                 mount = resumption.of(kept);
                 kept.recordToken(token);
-                process.serve(mount, lock::isWanted, terminal, () -> {});
+                process.serveInherited(mount, lock::isWanted, terminal);
             }
             standBy(mount, keepers, process, resumption, log);
         }
@@ -232,7 +232,7 @@ public final class MountVerb implements Callable<Integer> {
                 }
                 log.line("the new process has ended before it took over: the old one goes on");
                 mount = resumption.of(kept);
-                process.serve(mount, lock::isWanted, terminal, () -> {});
+                process.serveInherited(mount, lock::isWanted, terminal);
             }
         }
     }
