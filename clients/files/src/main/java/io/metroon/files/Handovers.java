@@ -39,12 +39,12 @@ record Handovers(OpenFiles files, Calls calls) {
         }
     }
 
-    /** Leaves out the opens without a handle, and those that have failed. */
-    Handover describe(Map<Long, OpenFile> opens) {
+    /** Leaves out the opens without a handle, and those that have failed unless their keys are in {@code keptIfFailed}. */
+    Handover describe(Map<Long, OpenFile> opens, Set<Long> keptIfFailed) {
         List<Handover.Open> kept = new ArrayList<>();
         Set<Long> losses = new HashSet<>(files.losses.inodes());
         opens.forEach((key, open) -> {
-            open.describe(key).ifPresent(kept::add);
+            open.describe(key, keptIfFailed.contains(key)).ifPresent(kept::add);
             if (open.hasUntoldLoss()) {
                 losses.add(open.stat().inode());
             }

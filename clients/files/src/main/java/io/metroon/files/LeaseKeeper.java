@@ -40,6 +40,7 @@ final class LeaseKeeper {
     private final LongSupplier nanoClock;
     private final Runnable activated;
     private @Nullable Held current;
+    private boolean hasLostOne;
 
     /** When this client last created a file in some directories, by their hash. Nobody gets the delegation of one while that file is open. */
     private final @Nullable Created[] created = new Created[64];
@@ -115,7 +116,15 @@ final class LeaseKeeper {
                 .toList();
     }
 
+    /** Whether a lease has ended with its handles since the last call. */
+    boolean takeLoss() {
+        boolean lost = hasLostOne;
+        hasLostOne = false;
+        return lost;
+    }
+
     private Held live() {
+        hasLostOne |= current != null && current.fenced != null;
         return current == null || current.fenced != null ? acquire() : current;
     }
 
@@ -314,6 +323,7 @@ final class LeaseKeeper {
         }
         if (lease.fenced != null) {
             current = null;
+            hasLostOne = true;
         } else if (lease.handles == 0 && now - lease.usedNanos >= IDLE_NANOS) {
             CompletableFuture<?> unused = end();
         } else if (!lease.renewing && now - lease.renewedNanos >= RENEW_NANOS) {

@@ -17,7 +17,6 @@ import io.metroon.client.ReadMode;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.nio.ByteBuffer;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,6 +24,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -650,14 +650,24 @@ public final class OpenFile implements AutoCloseable {
                 return CompletableFuture.completedFuture(handle);
             }
             if (opening == null || opening.isCompletedExceptionally()) {
-                opening = files.leases.open(path, OpenOptions.READ).thenApply(this::adopt);
+                opening = adopting(files.leases.open(path, OpenOptions.READ));
             }
             return opening;
         }
     }
 
+    /** Takes the handle that an open brings. A lasting open asks again if that gets no answer. */
+    CompletableFuture<OpenHandle> adopting(CompletableFuture<LeaseKeeper.Opened> asked) {
+        return asked.whenComplete((opened, failure) -> {
+                    if (failure != null && lasting && !closed && !(Waits.cause(failure) instanceof RefusedException)) {
+                        files.holdSoon(this);
+                    }
+                })
+                .thenApply(this::adopt);
+    }
+
     /** Takes a new handle, unless it needs none any more. Returns the one that counts. */
-    OpenHandle adopt(LeaseKeeper.Opened opened) {
+    private OpenHandle adopt(LeaseKeeper.Opened opened) {
         if (closed || handle != null) {
             files.leases.closeSoon(opened.handle());
         } else {
@@ -723,12 +733,12 @@ public final class OpenFile implements AutoCloseable {
     }
 
     /** Empty if another process can't go on with it. */
-    Optional<Handover.Open> describe(long key) {
+    Optional<Handover.Open> describe(long key, boolean alsoIfFailed) {
         List<Handover.LockOwner> owners = file.locks.ownersThrough(this).stream()
                 .map(owner -> new Handover.LockOwner(owner.id(), owner.flock(), file.locks.wasGranted(owner)))
                 .toList();
         return liveHandle()
-                .filter(held -> lostWrite == null
+                .filter(held -> (lostWrite == null || alsoIfFailed)
                         && !closed
                         && !options.sole()
                         && held.id().lease() == files.leases.id())
@@ -793,27 +803,44 @@ public final class OpenFile implements AutoCloseable {
             closed = true;
             reader.close();
             disk.release();
-            List<Operation> last = new ArrayList<>();
-            for (FileLocks.Owner owner : file.locks.ownersThrough(this)) {
-                file.locks.forget(owner);
-                last.add(Objects.requireNonNull(held).lock(everything(owner)));
-            }
-            boolean urgent = !last.isEmpty() || options.sole() || (options.writes() && !file.queue.isIdle());
+            List<FileLocks.Owner> owners = file.locks.ownersThrough(this);
+            owners.forEach(file.locks::forget);
+            boolean urgent = !owners.isEmpty() || options.sole() || (options.writes() && !file.queue.isIdle());
             if (held == null || !urgent) {
                 Optional.ofNullable(held).ifPresent(files.leases::closeSoon);
                 files.closed(file, this);
                 return CompletableFuture.completedFuture(null);
             }
-            last.add(held.close());
-            return sendLock(last, file.queue::barrier).thenAccept(outcomes -> {
-                Outcome outcome = outcomes.get(outcomes.size() - 1);
+            return sendClose(held, owners).thenAccept(outcome -> {
                 if (options.sole() && lostWrite == null) {
                     lostWrite = Calls.failure(outcome); // another writer has taken over, or can't yet
                 }
-                files.leases.closed(held, outcome);
-                files.closed(file, this);
             });
         }
+    }
+
+    /** Repeats the unlocks until they are answered. A close alone leaves the locks while this client has another handle of the file. */
+    private CompletableFuture<Outcome> sendClose(OpenHandle held, List<FileLocks.Owner> owners) {
+        // An owner that has asked again meanwhile releases these locks with its new ones.
+        List<Operation> last = Stream.concat(
+                        owners.stream()
+                                .filter(owner -> file.locks.openOf(owner) == null)
+                                .map(owner -> held.lock(everything(owner))),
+                        Stream.of(held.close()))
+                .toList();
+        return sendLock(last, file.queue::barrier).thenApply(outcomes -> {
+            Outcome outcome = outcomes.get(outcomes.size() - 1);
+            MetroonException failure = Calls.failure(outcome);
+            if (last.size() > 1 && failure != null && !(failure instanceof RefusedException)) {
+                files.repeatSoon(() -> {
+                    CompletableFuture<Outcome> unused = sendClose(held, owners);
+                });
+            } else {
+                files.leases.closed(held, outcome);
+                files.closed(file, this);
+            }
+            return outcome;
+        });
     }
 
     private OpenHandle writer() {
@@ -829,7 +856,13 @@ public final class OpenFile implements AutoCloseable {
         if (fenced != null && !lasting) {
             throw fenced.copy();
         }
-        if (fenced != null) {
+        replaceFencedHandle();
+    }
+
+    /** Lets a lasting open ask for another handle if its lease has ended. */
+    void replaceFencedHandle() {
+        OpenHandle held = handle;
+        if (lasting && !closed && held != null && held.lease().fenced() != null) {
             file.locks.ownersThrough(this).forEach(file.locks::forget);
             handle = null;
             opening = null;

@@ -102,6 +102,9 @@ public final class OpenFiles implements AutoCloseable {
     /** The lasting opens without a handle, and since when. */
     private final Map<OpenFile, Long> unheld = new LinkedHashMap<>();
 
+    /** To be run at the next tick. */
+    private final List<Runnable> repetitions = new ArrayList<>();
+
     private long invalidations;
     private long wholeBytes;
     private boolean ticking;
@@ -299,6 +302,11 @@ public final class OpenFiles implements AutoCloseable {
         file.whole = null;
     }
 
+    void repeatSoon(Runnable request) {
+        repetitions.add(request);
+        tickSoon();
+    }
+
     void holdSoon(OpenFile open) {
         unheld.putIfAbsent(open, nanoClock.getAsLong());
         tickSoon();
@@ -331,7 +339,7 @@ public final class OpenFiles implements AutoCloseable {
             if (!paths.isEmpty()) {
                 Iterator<CompletableFuture<LeaseKeeper.Opened>> answers =
                         leases.openAll(List.copyOf(paths.values())).iterator();
-                paths.keySet().forEach(open -> held.add(answers.next().thenApply(open::adopt)));
+                paths.keySet().forEach(open -> held.add(open.adopting(answers.next())));
             }
         }
         return held;
@@ -713,7 +721,10 @@ public final class OpenFiles implements AutoCloseable {
     }
 
     private void tickSoon() {
-        if (timer != null && !ticking && !closed && (leases.isActive() || !unheld.isEmpty())) {
+        if (timer != null
+                && !ticking
+                && !closed
+                && (leases.isActive() || !unheld.isEmpty() || !repetitions.isEmpty())) {
             ticking = true;
             var unused = timer.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -732,6 +743,12 @@ public final class OpenFiles implements AutoCloseable {
                 }
             }
             leases.tick();
+            if (leases.takeLoss()) {
+                byInode.values().forEach(file -> file.opens.forEach(OpenFile::replaceFencedHandle));
+            }
+            List<Runnable> due = List.copyOf(repetitions);
+            repetitions.clear();
+            due.forEach(Runnable::run);
         }
         holdDue();
     }
@@ -747,12 +764,20 @@ public final class OpenFiles implements AutoCloseable {
      * writers. No call may run meanwhile, or follow a success.
      */
     public Handover suspend(Map<Long, OpenFile> opens) {
+        return suspend(opens, Set.of());
+    }
+
+    /**
+     * The same, but the opens with these keys keep their handles and locks although their writes have failed. The handover doesn't tell that, so
+     * the caller must keep the next process from writing through one that is not {@linkplain OpenFile#isStored stored}.
+     */
+    public Handover suspend(Map<Long, OpenFile> opens, Set<Long> keptIfFailed) {
         Handovers handovers = new Handovers(this, calls);
         handovers.prepare(opens.values());
         Handover handover;
         synchronized (calls.monitor) {
             closed = true;
-            handover = handovers.describe(opens);
+            handover = handovers.describe(opens, keptIfFailed);
             Set<OpenFile> others = new HashSet<>();
             all().forEach(file -> others.addAll(file.opens));
             handover.opens().forEach(kept -> others.remove(opens.get(kept.key())));

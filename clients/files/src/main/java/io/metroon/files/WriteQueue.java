@@ -453,8 +453,9 @@ final class WriteQueue {
                 request.withdrawn != null ? request.withdrawn : outcomes.subList(own, outcomes.size()));
     }
 
+    /** After a change of attributes alone, the content may be another client's. */
     private void noteOwn(Stat stat) {
-        if (!hasWritten(stat.contentVersion())) {
+        if (stat.contentVersion() == stat.version() && !hasWritten(stat.contentVersion())) {
             int dropped = ownVersions.length == OWN_VERSIONS_MAX ? 1 : 0;
             ownVersions = Arrays.copyOfRange(ownVersions, dropped, ownVersions.length + 1);
             ownVersions[ownVersions.length - 1] = stat.contentVersion();

@@ -819,6 +819,64 @@ class OpenFilesTest {
     }
 
     @Test
+    @Tag("full")
+    void aCloseThatGetsNoAnswer_releasesItsLocksLater_alsoWhileTheFileStaysOpen() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)));
+                OpenFile stays = impatient.open(A, CREATE)) {
+            OpenFile file = impatient.open(A, OpenOptions.READ_WRITE);
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.losesRequests = true;
+            file.close();
+            relay.losesRequests = false;
+
+            eventually(() -> {
+                impatient.tick();
+                return stays.tryLock(lock(2, RangeLock.Type.EXCLUSIVE));
+            });
+        }
+    }
+
+    /** As the file of a running program, which the kernel has read already. */
+    @Test
+    void anIdleLastingOpen_getsAnotherHandleWhenItsLeaseHasEnded() {
+        long inode = direct.putContent(A, new byte[MIB]).inode();
+        try (OpenFile file = files.openLasting(A, MIB)) {
+            eventually(() -> files.handlePath(inode).isPresent());
+            long evicted = file.lease();
+            direct.leases().evict(evicted);
+
+            eventually(() -> {
+                after(LeaseKeeper.RENEW_NANOS);
+                return file.lease() != 0 && file.lease() != evicted;
+            });
+
+            direct.delete(A);
+            assertThat(file.read(MIB - 1, ByteBuffer.allocate(1))).isEqualTo(1);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aLastingOpen_asksAgainForAHandleThatGotNoAnswer() {
+        direct.putContent("/a", "small");
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)));
+                OpenFile file = impatient.openLasting(A, 5)) {
+            relay.losesRequests = true;
+            assertThatThrownBy(file::awaitHandle).isInstanceOf(UnavailableException.class);
+            nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+            impatient.tick();
+            assertThatThrownBy(file::awaitHandle).isInstanceOf(UnavailableException.class);
+            relay.losesRequests = false;
+
+            eventually(() -> {
+                nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+                impatient.tick();
+                return file.handle().isPresent();
+            });
+        }
+    }
+
+    @Test
     void appendWhoseReplyIsLost_landsOnce() {
         try (OpenFile mine = files.open(A, CREATE);
                 OpenFile theirs = others.open(A, OpenOptions.WRITE)) {

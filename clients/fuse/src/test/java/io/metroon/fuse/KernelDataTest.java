@@ -98,6 +98,21 @@ class KernelDataTest {
     }
 
     @Test
+    void aWriteFromElsewhereBeforeAnOwnChmod_dropsThePages() {
+        kernel.writeFile(Machine.ROOT, "f", "old");
+        machine.catchUp();
+        Descriptor file = open(ModelKernel.O_RDWR);
+        machine.feed.hold();
+        rest.putContent("/f", "new");
+        kernel.chmod(file, 0600);
+        kernel.droppedPages.clear();
+
+        machine.catchUp();
+
+        await().atMost(Duration.ofSeconds(30)).until(() -> kernel.droppedPages.contains(file.node()));
+    }
+
+    @Test
     void aShortReadThatANotificationHasOvertaken_failsOnce() {
         ShortReads reads = new ShortReads(kernel, Clock.SYSTEM);
         reads.opened(2);

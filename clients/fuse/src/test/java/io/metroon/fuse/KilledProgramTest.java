@@ -42,7 +42,7 @@ class KilledProgramTest {
     @BeforeEach
     void write() {
         kernel.mkdir(ROOT, "job");
-        kernel.mkdir(ROOT, "other");
+        kernel.mkdir(ROOT, "job/other");
         kernel.writeFile(ROOT, "job/out", "old");
         kernel.writeFile(ROOT, "job/tmp", "killed");
         machine.catchUp();
@@ -76,13 +76,17 @@ class KilledProgramTest {
         return switch (name) {
             case "open" -> () -> kernel.open(ROOT, "job/out", ModelKernel.O_WRONLY | ModelKernel.O_TRUNC);
             case "truncate" -> () -> kernel.truncate(ROOT, "job/out", 0);
+            case "append" -> {
+                Descriptor log = kernel.open(ROOT, "job/out", APPENDS);
+                yield () -> kernel.write(log, 3, "a record of the killed program");
+            }
             case "unlink" -> () -> kernel.remove(ROOT, "job/out", false);
             default -> () -> kernel.rename(ROOT, "job/tmp", "job/out");
         };
     }
 
     @ParameterizedTest
-    @CsvSource({"open, false", "truncate, false", "unlink, false", "rename, false", "open, true"})
+    @CsvSource({"open, false", "truncate, false", "unlink, false", "rename, false", "append, false", "open, true"})
     void itsChange_landsBeforeWhatTheNextProgramWrites(String change, boolean isOpenAlready) {
         Descriptor inherited = isOpenAlready ? kernel.open(ROOT, "job/out", ModelKernel.O_WRONLY) : null;
         kill(change(change));
@@ -108,7 +112,7 @@ class KilledProgramTest {
         kill(change("unlink"));
 
         assertThat(inThread(() -> {
-                    kernel.writeFile(ROOT, "other/out", "new");
+                    kernel.writeFile(ROOT, "job/other/out", "new");
                     assertThat(kernel.readFile(ROOT, "job/tmp")).isEqualTo("killed");
                 }))
                 .succeedsWithin(Duration.ofSeconds(30));

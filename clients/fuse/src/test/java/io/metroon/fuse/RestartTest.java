@@ -9,6 +9,7 @@ import io.metroon.client.Handle;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
+import io.metroon.client.Quota;
 import io.metroon.client.RangeLock;
 import io.metroon.client.RefusedException;
 import io.metroon.embedded.InMemoryNode;
@@ -432,6 +433,27 @@ class RestartTest {
 
             assertThatThrownBy(() -> here.kernel.write(holder, 0, "more")).hasMessage("EIO");
             assertThat(isFree(true)).isFalse();
+            assertThatThrownBy(() -> here.kernel.close(holder)).hasMessage("EIO");
+            assertThat(isFree(true)).isTrue();
+        }
+    }
+
+    @Test
+    void aHolderWhoseWriteHasFailed_keepsItsLockThroughARemount() throws IOException {
+        try (Machine here = mount(false)) {
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            here.network.hold();
+            here.kernel.write(holder, 0, "over the quota");
+            rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(1));
+            here.network.release();
+            assertThatThrownBy(() -> here.operations().files().sync(holder.handle()))
+                    .hasMessage("EDQUOT");
+
+            here.restart(false, () -> {});
+
+            assertThat(isFree(true)).isFalse();
+            assertThatThrownBy(() -> here.kernel.write(holder, 0, "x")).hasMessage("EIO");
             assertThatThrownBy(() -> here.kernel.close(holder)).hasMessage("EIO");
             assertThat(isFree(true)).isTrue();
         }

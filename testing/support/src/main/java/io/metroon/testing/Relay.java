@@ -20,6 +20,8 @@ public final class Relay implements AutoCloseable {
 
     public final AtomicLong replyBytes = new AtomicLong();
     public final AtomicBoolean loseNextReply = new AtomicBoolean();
+    /** Whether a request ends its connection, and reaches no node. */
+    public volatile boolean losesRequests;
 
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
@@ -100,7 +102,7 @@ public final class Relay implements AutoCloseable {
                         || new String(bytes, 0, length, StandardCharsets.ISO_8859_1).contains(heldText)) {
                     gate.join();
                 }
-                if (!requests && loseNextReply.getAndSet(false)) {
+                if (requests ? losesRequests : loseNextReply.getAndSet(false)) {
                     return;
                 }
                 to.getOutputStream().write(bytes, 0, length);

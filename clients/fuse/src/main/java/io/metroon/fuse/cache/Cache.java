@@ -176,6 +176,10 @@ public final class Cache {
         return firstOnWay(node, passed -> passed == directory) != null;
     }
 
+    public synchronized boolean hasNameIn(Node node, Node directory) {
+        return node.links.stream().anyMatch(link -> link.directory == directory);
+    }
+
     /** Whether a program has just listed the parent of a directory. */
     public synchronized boolean isInTreeWalk(Node directory) {
         Link link = directory.bestLink();

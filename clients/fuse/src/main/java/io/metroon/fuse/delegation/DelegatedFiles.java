@@ -34,10 +34,11 @@ record DelegatedFiles(
 
     @Override
     public Opened open(Request request, long id, int flags, boolean clearsSetId) {
-        Node node = cache.node(id);
-        long handle = ordinary.nextHandle();
         boolean truncates = (flags & FileHandles.O_TRUNC) != 0;
-        grants.note(node, truncates || (flags & FileHandles.O_ACCMODE) != 0);
+        boolean writes = truncates || (flags & FileHandles.O_ACCMODE) != 0;
+        Node node = writes ? inodes.writable(id) : cache.node(id);
+        long handle = ordinary.nextHandle();
+        grants.note(node, writes);
         reads.confirm(node);
         if ((flags & FileHandles.O_DSYNC) == 0 && local.open(request.guard(), node, flags, opener(handle, flags))) {
             return FileHandles.opened(handle, flags, false);

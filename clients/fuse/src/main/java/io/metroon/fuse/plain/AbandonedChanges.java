@@ -35,9 +35,9 @@ final class AbandonedChanges {
         CompletableFuture<Void> unused = change.ended.thenRun(() -> running.remove(change));
     }
 
-    /** For a change by a path. One of a directory above needn't wait: if it moves the entry, the earlier change is refused. */
-    void awaitAtOrAbove(Node node) {
-        await(changed -> cache.isAtOrBelow(node, changed));
+    /** For a change by a path. A change of a name further up destroys nothing: it moves a directory whole, or removes an empty one. */
+    void awaitAtOrBeside(Node node) {
+        await(changed -> node.equals(changed) || (!node.stat.isDirectory() && cache.hasNameIn(node, changed)));
     }
 
     /** For a change through a descriptor, which no change of a name affects. */

@@ -4,6 +4,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RangeLock;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
@@ -28,6 +29,7 @@ import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -331,7 +333,12 @@ public final class FileHandles implements Operations.Files<Request> {
     /** Makes a call that may change the file's attributes. */
     private void change(Handle handle, Consumer<OpenFile> call) {
         remote.call(() -> {
-            call.accept(handle.file);
+            try {
+                call.accept(handle.file);
+            } catch (OutcomeUnknownException unknown) {
+                remote.abandoned.add(List.of(handle.node), unknown);
+                throw unknown;
+            }
             return handle;
         });
         if (handle.writes) {

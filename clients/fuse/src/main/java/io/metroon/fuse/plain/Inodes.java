@@ -44,7 +44,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
     /** A node that a request is about to change, behind the {@link AbandonedChanges}. */
     public Node writable(long id) {
         Node node = live(id);
-        remote.abandoned.awaitAtOrAbove(node);
+        remote.abandoned.awaitAtOrBeside(node);
         return node;
     }
 

@@ -26,6 +26,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -96,20 +97,31 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     Saved suspend() {
         Map<Long, OpenFile> files = new HashMap<>();
         Set<Long> locked = new HashSet<>();
+        Set<Long> holders = new HashSet<>();
         for (Descriptor one : open.values()) {
             update(one);
+            if (one.mayHoldLock()) {
+                holders.add(one.handle);
+            }
             handles.file(one.handle)
-                    .filter(file -> !guards.appends.hasUnstored(one.handle))
+                    .filter(file -> holders.contains(one.handle) || !guards.appends.hasUnstored(one.handle))
                     .ifPresent(file -> files.put(one.handle, file));
             if (one.has(Descriptor.LOCKED)) {
                 locked.add(one.handle);
             }
         }
-        Handover handover = nodes.remote().files.suspend(files);
+        Handover handover = nodes.remote().files.suspend(files, holders);
         Set<Long> kept = handover.opens().stream().map(Handover.Open::key).collect(Collectors.toSet());
         for (Descriptor one : open.values()) {
             if (kept.contains(one.handle)) {
                 update(one);
+                // As after a crash, a holder that has lost data keeps its lock until it is closed.
+                if (guards.appends.hasUnstored(one.handle)
+                        || !Objects.requireNonNull(files.get(one.handle)).isStored()) {
+                    one.fail();
+                }
+            } else if (holders.contains(one.handle)) {
+                damage.lostLock(one);
             } else if (locked.contains(one.handle) || !files.containsKey(one.handle)) {
                 one.fail();
             }
