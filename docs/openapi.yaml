@@ -2701,12 +2701,13 @@ components:
       maximum: 9007199254740991
     Anchor:
       type: string
-      pattern: "^(inode(:[0-9]+){0,2}|handle):[0-9]+:[0-9]+$"
+      pattern: "^(inode(:[0-9]+){0,2}|handle(:[0-9]+)?):[0-9]+:[0-9]+$"
       description: >-
         `inode:DEPTH:NUMBER`: the first DEPTH names of the path must lead to this inode, otherwise 410 `ESTALE`.
         `inode:DEPTH:NUMBER:LEASE`: the same, and the path enters one's own delegation with this lease without recalling it.
         `inode:DEPTH:NUMBER:LEASE:RIGHTS`: the same, and the rights on the path have this checksum, otherwise 412 `ECONDITION`.
-        `handle:LEASE:ID`: the file of this handle, wherever it is; the path is only for messages
+        `handle:LEASE:ID`: the file of this handle, wherever it is; the path is only for messages.
+        `handle:LEASE:ID:SEEN`: the same, for a write that was buffered at the revision SEEN; 410 `ESTALE` if it comes late and the file has changed
     Ranges:
       type: object
       required: [data, end]

@@ -159,6 +159,7 @@ final class LeaseKeeper {
         activated.run();
         calls.start(() -> calls.client.execute(new LeaseOperation.Acquire(label)), (granted, failure) -> {
             if (granted != null) {
+                calls.checksLateWrites |= granted.lease().checksLateWrites();
                 lease.id.complete(granted.lease().id());
                 return;
             }
@@ -338,6 +339,7 @@ final class LeaseKeeper {
         calls.start(
                 () -> calls.client.batch(renewal).thenApply(all -> all.get(0).done()), (renewed, failure) -> {
                     lease.renewing = false;
+                    calls.checksLateWrites |= renewed != null && renewed.lease().checksLateWrites();
                     lease.saw(failure);
                     if (failure == null || failure instanceof RefusedException) {
                         lease.renewedNanos = now;

@@ -5,6 +5,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonException;
+import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
@@ -42,6 +43,9 @@ import org.jspecify.annotations.Nullable;
  * <p>When a write fails, the unsent ones of its lease are dropped: they would leave a gap in the file, and a write whose outcome
  * is unknown could still overtake them.
  *
+ * <p>Writes must not land over what others wrote while this client was paused or cut off. Each tells the cluster the revision that was
+ * {@linkplain Anchor.Opened#seen seen} when it was buffered. Below feature level 14, only a buffer that has grown old is checked, by a stat.
+ *
  * <p>A {@linkplain #change change} that is not sent yet is withdrawn when its caller gives up, or has waited for the timeout behind a request
  * that got no answer. Unlocks and closes always go out.
  */
@@ -76,6 +80,9 @@ final class WriteQueue {
     /** The version of the content on which the buffered bytes were meant to land. */
     private long baseVersion;
 
+    /** For the anchor of the buffered bytes; 0 if the cluster can't check it. */
+    private long seen;
+
     /** Those after the last changes by this queue, sorted. A set would take more heap than all the rest of an open file. */
     private long[] ownVersions = {0};
 
@@ -93,6 +100,7 @@ final class WriteQueue {
 
     private static final class Request {
         private final @Nullable OpenHandle writer;
+        private final long seen;
         private final List<Range> ranges;
         private List<Operation> behind;
         private final CompletableFuture<List<Outcome>> answered = new CompletableFuture<>();
@@ -107,8 +115,14 @@ final class WriteQueue {
         /** The outcomes of these operations, once they are withdrawn. */
         private @Nullable List<Outcome> withdrawn;
 
-        Request(@Nullable OpenHandle writer, List<Range> ranges, Attributes attributes, List<Operation> behind) {
+        Request(
+                @Nullable OpenHandle writer,
+                long seen,
+                List<Range> ranges,
+                Attributes attributes,
+                List<Operation> behind) {
             this.writer = writer;
+            this.seen = seen;
             this.ranges = new ArrayList<>(ranges);
             this.attributes = attributes;
             this.behind = behind;
@@ -141,9 +155,10 @@ final class WriteQueue {
         List<Operation> operations() {
             List<Operation> operations = new ArrayList<>();
             if (writer != null) {
+                MetroonPath path = writer.path().anchored(new Anchor.Opened(writer.id(), seen));
                 for (Range range : ranges) {
                     operations.add(new Operation.Write(
-                            writer.path(),
+                            path,
                             range.start,
                             ByteBuffer.wrap(range.bytes, 0, range.length),
                             Attributes.NONE,
@@ -151,7 +166,7 @@ final class WriteQueue {
                             minSize));
                 }
                 if (!attributes.equals(Attributes.NONE)) {
-                    operations.add(new Operation.SetAttributes(writer.path(), false, attributes, Precondition.NONE));
+                    operations.add(new Operation.SetAttributes(path, false, attributes, Precondition.NONE));
                 }
             }
             operations.addAll(behind);
@@ -187,10 +202,11 @@ final class WriteQueue {
         if (buffer.isEmpty()) {
             bufferAge = calls.stopwatch();
             baseVersion = listener.known().contentVersion();
+            seen = calls.checksLateWrites ? calls.client.revisionSeen() : 0;
         }
         writer = handle;
         for (Range full : buffer.put(offset, from, length)) {
-            requests.add(new Request(handle, List.of(full), Attributes.NONE, List.of()));
+            requests.add(new Request(handle, seen, List.of(full), Attributes.NONE, List.of()));
         }
         if (buffer.ranges().size() >= BATCH_RANGES_MAX || buffer.bytes() >= 2L * budget.runBytes) {
             seal();
@@ -277,18 +293,18 @@ final class WriteQueue {
         long bytes = 0;
         for (Range range : buffer.take()) {
             if (range.length > SMALL_BYTES_MAX) {
-                requests.add(new Request(writer, List.of(range), Attributes.NONE, List.of()));
+                requests.add(new Request(writer, seen, List.of(range), Attributes.NONE, List.of()));
                 continue;
             }
             if (small.size() == BATCH_RANGES_MAX || bytes + range.length > BATCH_BYTES_MAX) {
-                requests.add(new Request(writer, small, Attributes.NONE, List.of()));
+                requests.add(new Request(writer, seen, small, Attributes.NONE, List.of()));
                 small.clear();
                 bytes = 0;
             }
             small.add(range);
             bytes += range.length;
         }
-        Request last = new Request(writer, small, deferred, operations);
+        Request last = new Request(writer, seen, small, deferred, operations);
         last.waiter = waiter;
         deferred = Attributes.NONE;
         writer = null;
@@ -305,7 +321,7 @@ final class WriteQueue {
     private void requireUnchanged(OpenHandle handle) {
         long base = baseVersion;
         Request check =
-                new Request(null, List.of(), Attributes.NONE, List.of(new Operation.GetStat(handle.path(), false)));
+                new Request(null, 0, List.of(), Attributes.NONE, List.of(new Operation.GetStat(handle.path(), false)));
         CompletableFuture<?> unused = check.answered.thenAccept(outcomes -> {
             MetroonException failure = Calls.failure(outcomes.get(0));
             if (failure == null

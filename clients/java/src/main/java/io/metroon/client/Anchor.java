@@ -54,6 +54,15 @@ public sealed interface Anchor {
      * The file of a handle, wherever it is now, also without a name. The path is only for messages. Reads and writes have the
      * rights of the open. Refused with {@code EBADF} if there is no such handle or it lacks the access, and with {@code EFENCED} if
      * its lease has ended.
+     *
+     * @param seen for a buffered write, the last revision that its client had seen when it took the bytes; otherwise 0. The write is refused
+     *     with {@code ESTALE} if the lease has since been left unrenewed for 30 s, and another client has then changed the content. Needs
+     *     {@link Lease#checksLateWrites}
      */
-    record Opened(Handle handle) implements Anchor {}
+    record Opened(Handle handle, long seen) implements Anchor {
+        /** An anchor for changes that may land at any time. */
+        public Opened(Handle handle) {
+            this(handle, 0);
+        }
+    }
 }

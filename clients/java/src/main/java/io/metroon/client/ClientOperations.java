@@ -94,6 +94,10 @@ final class ClientOperations {
         calls.onLanes(listener);
     }
 
+    long revisionSeen() {
+        return sender.revisionSeen();
+    }
+
     long requestsSent() {
         return sender.sent.get();
     }

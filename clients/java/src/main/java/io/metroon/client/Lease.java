@@ -11,10 +11,22 @@ import java.util.Optional;
  * @param handles how many files are open
  * @param remaining how long it lasts at least without a renewal, from when the call began
  * @param delegation present if a directory is {@linkplain LeaseOperation.Delegate delegated} to it
+ * @param checksLateWrites whether anchors may have {@link Anchor.Opened#seen}. Only the result of an operation tells it
  */
 public record Lease(
-        long id, String user, String label, int handles, Duration remaining, Optional<Delegation> delegation)
+        long id,
+        String user,
+        String label,
+        int handles,
+        Duration remaining,
+        Optional<Delegation> delegation,
+        boolean checksLateWrites)
         implements Result {
+    /** A lease in a cluster that is not known to check late writes. */
+    public Lease(long id, String user, String label, int handles, Duration remaining, Optional<Delegation> delegation) {
+        this(id, user, label, handles, remaining, delegation, false);
+    }
+
     /**
      * What the holder of a delegation must know.
      *

@@ -101,7 +101,8 @@ final class LeaseProtobuf {
                 Duration.ofMillis(message.getRemainingMillis()),
                 message.hasDelegation()
                         ? Optional.of(new Lease.Delegation(held.getRecalled(), held.getNextInode(), held.getEndInode()))
-                        : Optional.empty());
+                        : Optional.empty(),
+                message.getChecksLateWrites());
     }
 
     static RangeLock lock(RangeLockMessage message) {

@@ -81,6 +81,11 @@ public final class MetroonClient implements AutoCloseable {
         return operations.requestsSent();
     }
 
+    /** The newest revision in the replies that this client and its views have got; 0 before the first. */
+    public long revisionSeen() {
+        return operations.revisionSeen();
+    }
+
     /**
      * Tells the session in which this client numbers its changes, and how many lanes that has: now, and before a change is sent in a new lane.
      * The name is empty before a change outside sessions. With these, another process can keep the changes from taking effect late: see

@@ -44,7 +44,7 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
         }
         return path.anchor() instanceof Anchor.Opened opened
                 ? separator + "anchor=handle:" + opened.handle().lease() + ':'
-                        + opened.handle().id()
+                        + opened.handle().id() + (opened.seen() == 0 ? "" : ":" + opened.seen())
                 : "";
     }
 

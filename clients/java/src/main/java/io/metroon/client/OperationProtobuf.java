@@ -74,13 +74,17 @@ final class OperationProtobuf implements Operation.Handler<OperationMessage.Buil
     }
 
     private static AnchorMessage.Builder anchor(Anchor anchor) {
-        return anchor instanceof Anchor.Inode inode
-                ? AnchorMessage.newBuilder()
-                        .setDepth(inode.depth())
-                        .setInode(inode.number())
-                        .setDelegation(inode.delegation())
-                        .setRights(inode.rights())
-                : AnchorMessage.newBuilder().setHandle(LeaseProtobuf.handle(((Anchor.Opened) anchor).handle()));
+        if (anchor instanceof Anchor.Opened opened) {
+            return AnchorMessage.newBuilder()
+                    .setHandle(LeaseProtobuf.handle(opened.handle()))
+                    .setSeen(opened.seen());
+        }
+        Anchor.Inode inode = (Anchor.Inode) anchor;
+        return AnchorMessage.newBuilder()
+                .setDepth(inode.depth())
+                .setInode(inode.number())
+                .setDelegation(inode.delegation())
+                .setRights(inode.rights());
     }
 
     @Override

@@ -5,7 +5,7 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.FilePath;
 import org.jspecify.annotations.Nullable;
 
-/** Parses the anchor of a path: {@code inode:DEPTH:NUMBER[:LEASE[:RIGHTS]]} or {@code handle:LEASE:ID}. */
+/** Parses the anchor of a path: {@code inode:DEPTH:NUMBER[:LEASE[:RIGHTS]]} or {@code handle:LEASE:ID[:SEEN]}. */
 public final class Anchors {
     private static final int DEPTH_DIGITS_MAX = 4;
     private static final int DIGITS_MAX = 16;
@@ -24,8 +24,11 @@ public final class Anchors {
                     number(parts[2], DIGITS_MAX),
                     parts.length > 3 ? number(parts[3], DIGITS_MAX) : 0,
                     parts.length > 4 ? number(parts[4], DIGITS_MAX) : 0);
-        } else if (parts[0].equals("handle") && parts.length == 3) {
-            return new Anchor.Handle(number(parts[1], DIGITS_MAX), number(parts[2], DIGITS_MAX));
+        } else if (parts[0].equals("handle") && parts.length >= 3 && parts.length <= 4) {
+            return new Anchor.Handle(
+                    number(parts[1], DIGITS_MAX),
+                    number(parts[2], DIGITS_MAX),
+                    parts.length > 3 ? number(parts[3], DIGITS_MAX) : 0);
         }
         throw malformed();
     }

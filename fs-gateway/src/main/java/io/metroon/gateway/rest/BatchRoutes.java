@@ -20,6 +20,7 @@ import io.metroon.gateway.http.ProblemJson;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.http.SlicedBody;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
@@ -235,13 +236,15 @@ final class BatchRoutes {
         Format format = Format.ofResponse(call);
         Future<Map<Reply.Result, Long>> room =
                 format == Format.PROTOBUF ? rooms.of(call, operations, answer) : Future.succeededFuture(Map.of());
-        return room.map(told -> response(format, answer, told));
+        return room.map(told -> response(format, answer, told, call.has(Feature.LATE_WRITES)));
     }
 
-    private static Response response(Format format, RevisionedReply answer, Map<Reply.Result, Long> rooms) {
+    private static Response response(
+            Format format, RevisionedReply answer, Map<Reply.Result, Long> rooms, boolean checksLateWrites) {
         List<Reply.Result> results = ((Reply.Results) RestResponses.accepted(answer)).items();
         SlicedBody.Encoder<Reply.Result> encoder = format == Format.PROTOBUF
-                ? (slice, first, last) -> ReplyProtobuf.results(first ? answer.revision() : 0, slice, rooms)
+                ? (slice, first, last) ->
+                        ReplyProtobuf.results(first ? answer.revision() : 0, slice, rooms, checksLateWrites)
                 : (slice, first, last) -> json(answer.revision(), slice, first, last);
         return SlicedBody.response(format.mediaType(), results, result -> HeapSize.of(result.reply()), encoder)
                 .at(answer);

@@ -214,16 +214,19 @@ final class OperationProtobuf {
     private static Anchor anchor(AnchorMessage message, int index) {
         if (known(message, index).hasInode() == message.hasHandle()
                 || (message.hasHandle()
-                        && (message.getDepth() != 0 || message.getDelegation() != 0 || message.getRights() != 0))) {
+                        && (message.getDepth() != 0 || message.getDelegation() != 0 || message.getRights() != 0))
+                || (message.hasInode() && message.getSeen() != 0)) {
             throw HttpErrors.invalid("an anchor must have either an inode and its depth, or a handle");
         }
-        return message.hasHandle()
-                ? LeaseProtobuf.handle(message.getHandle(), index)
-                : new Anchor.Inode(
-                        message.getDepth(),
-                        count("inode", message.getInode()),
-                        count("delegation", message.getDelegation()),
-                        count("rights", message.getRights()));
+        if (message.hasHandle()) {
+            Anchor.Handle handle = LeaseProtobuf.handle(message.getHandle(), index);
+            return new Anchor.Handle(handle.lease(), handle.id(), count("seen", message.getSeen()));
+        }
+        return new Anchor.Inode(
+                message.getDepth(),
+                count("inode", message.getInode()),
+                count("delegation", message.getDelegation()),
+                count("rights", message.getRights()));
     }
 
     private static Command.Write writeAt(WriteAtMessage message, Paths paths, int index) {

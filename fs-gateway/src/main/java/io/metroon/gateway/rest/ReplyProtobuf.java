@@ -170,12 +170,13 @@ final class ReplyProtobuf {
     }
 
     /** The results of a batch, a {@link ResultsMessage}. Further ones, with revision 0, can be appended to it. */
-    static Buffer results(long revision, List<Reply.Result> results, Map<Reply.Result, Long> rooms) {
+    static Buffer results(
+            long revision, List<Reply.Result> results, Map<Reply.Result, Long> rooms, boolean checksLateWrites) {
         ProtobufWriter out = new ProtobufWriter();
         out.number(ResultsMessage.REVISION_FIELD_NUMBER, revision);
         for (Reply.Result result : results) {
             int start = out.begin(ResultsMessage.RESULTS_FIELD_NUMBER);
-            result(out, result);
+            result(out, result, checksLateWrites);
             Long room = rooms.get(result);
             if (room != null) {
                 out.bytes(
@@ -187,7 +188,7 @@ final class ReplyProtobuf {
         return Buffer.buffer(out.toBytes());
     }
 
-    private static void result(ProtobufWriter out, Reply.Result result) {
+    private static void result(ProtobufWriter out, Reply.Result result, boolean checksLateWrites) {
         Refusal refusal = refusal(result.reply());
         if (refusal != null) {
             Problem problem = HttpErrors.of(refusal);
@@ -209,7 +210,7 @@ final class ReplyProtobuf {
             ranges(out, range.extent());
         } else if (result.reply() instanceof Reply.Leases lease) {
             outcome(out, Response.OK, result);
-            out.bytes(ResultMessage.LEASE_FIELD_NUMBER, message(lease.leases().get(0)));
+            out.bytes(ResultMessage.LEASE_FIELD_NUMBER, message(lease.leases().get(0), checksLateWrites));
         } else if (result.reply() instanceof Reply.Conflict conflict && conflict.lock() != null) {
             outcome(out, Response.OK, result);
             out.bytes(ResultMessage.CONFLICT_FIELD_NUMBER, message(conflict.lock()));
@@ -282,7 +283,7 @@ final class ReplyProtobuf {
         return reply instanceof Refusal refusal ? refusal : null;
     }
 
-    private static byte[] message(Lease lease) {
+    private static byte[] message(Lease lease, boolean checksLateWrites) {
         LeaseMessage.Builder message = LeaseMessage.newBuilder();
         Lease.Delegation held = lease.delegation();
         if (held != null) {
@@ -296,6 +297,7 @@ final class ReplyProtobuf {
                 .setLabel(lease.label())
                 .setHandles((int) lease.handles())
                 .setRemainingMillis(lease.remainingMillis())
+                .setChecksLateWrites(checksLateWrites)
                 .build()
                 .toByteArray();
     }

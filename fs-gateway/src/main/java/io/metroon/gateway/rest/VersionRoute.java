@@ -84,6 +84,9 @@ final class VersionRoute {
                     json.writeString(feature);
                 }
             }
+            if (call.has(Feature.LATE_WRITES)) {
+                json.writeString("late-writes");
+            }
             json.writeEndArray();
             json.writeEndObject();
         })));

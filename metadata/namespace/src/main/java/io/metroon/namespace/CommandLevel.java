@@ -266,6 +266,9 @@ final class CommandLevel implements Command.Handler<Integer> {
     }
 
     private static int posix(FilePath path) {
+        if (path.anchor() instanceof Anchor.Handle handle && handle.seen() != 0) {
+            return Feature.LATE_WRITES.level();
+        }
         return (path.anchor() instanceof Anchor.Inode anchor && anchor.rights() != 0
                         ? Feature.RIGHTS_IN_ANCHORS
                         : Feature.POSIX)

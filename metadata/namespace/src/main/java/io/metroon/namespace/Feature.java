@@ -117,6 +117,8 @@ public enum Feature {
     RETENTION_LOCKS(14),
     /** A superuser can give any user a key for S3, also with a chosen id and secret. */
     CHOSEN_KEYS(14),
+    /** A write that a client has buffered before it was cut off doesn't land over what others have written meanwhile. */
+    LATE_WRITES(14),
     /** The log has the keys that encrypt the bucket and the archive. */
     ENCRYPTION(14);
 

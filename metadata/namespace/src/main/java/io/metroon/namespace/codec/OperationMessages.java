@@ -399,11 +399,12 @@ final class OperationMessages {
         return HandleMessage.newBuilder()
                 .setLease(handle.lease())
                 .setId(handle.id())
+                .setSeen(handle.seen())
                 .build();
     }
 
     static Anchor.Handle handle(HandleMessage message) {
-        return new Anchor.Handle(message.getLease(), message.getId());
+        return new Anchor.Handle(message.getLease(), message.getId(), message.getSeen());
     }
 
     static AttributesMessage attributes(Attributes attributes) {

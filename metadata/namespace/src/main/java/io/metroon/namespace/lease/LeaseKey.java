@@ -17,6 +17,7 @@ public interface LeaseKey {
     char PAUSES = 'Q';
     char LOCKS = 'R';
     char DELEGATED = 'T';
+    char CHANGED = 'U';
     char WAITS = 'V';
     char WRITER = 'W';
     char EXPIRY = 'X';
@@ -77,6 +78,14 @@ public interface LeaseKey {
         @Override
         public Encoded encode() {
             return Table.LEASE.tagged(OPENED_BY, inode, lease);
+        }
+    }
+
+    /** The {@link LastChange} of an open file. */
+    record Changed(long inode) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.LEASE.tagged(CHANGED, inode);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.metroon.namespace.lease;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.model.Lease;
@@ -13,6 +14,7 @@ import io.metroon.namespace.store.Rows;
  * @param scope that of the token with which it was taken. Its handles may lead anywhere below, so a narrower token can't use it
  * @param expiryMillis the end of its phase by the log clock
  * @param readOnly whether that token only reads. Such a token can use no other lease
+ * @param lapsedRevision at which it last became {@link Phase#LAPSED}; 0 if never
  */
 @SuppressWarnings("EnumOrdinal")
 public record LeaseRow(
@@ -23,7 +25,8 @@ public record LeaseRow(
         long expiryMillis,
         Phase phase,
         long handles,
-        boolean readOnly) {
+        boolean readOnly,
+        long lapsedRevision) {
     /** The ordinals are stored. A renewal leads back to the first from all but the last. */
     public enum Phase {
         ACTIVE,
@@ -50,7 +53,8 @@ public record LeaseRow(
                 in.int64(),
                 Phase.values()[in.int8()],
                 in.int64(),
-                !in.atEnd() && in.bool());
+                !in.atEnd() && in.bool(),
+                in.atEnd() ? 0 : in.int64());
     }
 
     public byte[] encode(long revision) {
@@ -61,6 +65,9 @@ public record LeaseRow(
                 .int64(expiryMillis)
                 .int8(phase.ordinal())
                 .int64(handles);
+        if (lapsedRevision != 0) {
+            return bytes.bool(readOnly).int64(lapsedRevision).toBytes();
+        }
         return (readOnly ? bytes.bool(true) : bytes).toBytes();
     }
 
@@ -70,7 +77,17 @@ public record LeaseRow(
 
     /** Stores this lease in another phase, which lasts until a time of the log clock. */
     public LeaseRow enter(Rows rows, Phase next, long untilMillis) {
-        LeaseRow changed = new LeaseRow(id, user, scope, label, untilMillis, next, handles, readOnly);
+        boolean lapses = next == Phase.LAPSED && phase != next && rows.has(Feature.LATE_WRITES);
+        LeaseRow changed = new LeaseRow(
+                id,
+                user,
+                scope,
+                label,
+                untilMillis,
+                next,
+                handles,
+                readOnly,
+                lapses ? rows.revision() : lapsedRevision);
         rows.remove(expiryKey());
         rows.mark(changed.expiryKey());
         rows.put(new LeaseKey.Held(id), changed.encode(rows.revision()));
@@ -83,7 +100,7 @@ public record LeaseRow(
     }
 
     public LeaseRow withHandles(long count) {
-        return new LeaseRow(id, user, scope, label, expiryMillis, phase, count, readOnly);
+        return new LeaseRow(id, user, scope, label, expiryMillis, phase, count, readOnly, lapsedRevision);
     }
 
     /** The lease for a reply. */

@@ -120,10 +120,13 @@ public record Leases(View view) {
     public static void requireNoWriter(Rows rows, FilePath path, long inode, @Nullable Anchor except) {
         Leases leases = new Leases(rows);
         Anchor.Handle handle = leases.writerHandle(inode);
-        if (handle == null || handle.equals(except)) {
+        if (handle == null) {
             return;
         }
         boolean sameClient = except instanceof Anchor.Handle other && other.lease() == handle.lease();
+        if (sameClient && except instanceof Anchor.Handle own && own.id() == handle.id()) {
+            return;
+        }
         if (rows.has(Feature.LAPSED_LEASES) && !sameClient && leases.yields(handle.lease())) {
             leases.require(handle.lease()).revoke(rows);
         } else if (rows.contains(new LeaseKey.Held(handle.lease()))) {

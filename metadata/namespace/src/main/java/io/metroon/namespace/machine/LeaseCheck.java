@@ -63,6 +63,7 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
             }
             case LeaseKey.OPENED -> {
                 long inode = row.keyNumber(1);
+                holders.add(tree.hash(Table.LEASE, row));
                 unmatched -= number(row) * tree.hash(LeaseKey.HANDLE, inode);
                 unmatched -= tree.linkedNames(inode) == 0 ? tree.hash(LeaseKey.OPENED, inode) : 0;
             }
@@ -76,6 +77,10 @@ final class LeaseCheck implements SnapshotReader.RowCheck {
                         .forEach(held -> TreeCheck.require(
                                 holders.contains(tree.hash(new LeaseKey.OpenedBy(row.keyNumber(1), held.lease()))),
                                 "inode " + row.keyNumber(1) + " is locked without a handle"));
+            case LeaseKey.CHANGED ->
+                TreeCheck.require(
+                        holders.contains(tree.hash(new LeaseKey.Opened(row.keyNumber(1)))),
+                        "inode " + row.keyNumber(1) + " has a last change, but no handle");
             case LeaseKey.WAITS ->
                 TreeCheck.require(
                         leases.contains(row.keyNumber(1))

@@ -26,6 +26,12 @@ public sealed interface Anchor {
      *
      * @param lease EFENCED once it has ended
      * @param id chosen by the client; EBADF if the lease has no such handle
+     * @param seen a revision that the client had seen when it accepted the change from its program; 0 for none. ESTALE if its lease was
+     *     lapsed then or later, and another client has changed the content since both
      */
-    record Handle(long lease, long id) implements Anchor {}
+    record Handle(long lease, long id, long seen) implements Anchor {
+        public Handle(long lease, long id) {
+            this(lease, id, 0);
+        }
+    }
 }

@@ -8,6 +8,7 @@ import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.delegation.DelegationHandler;
 import io.metroon.namespace.delegation.Delegations;
 import io.metroon.namespace.lease.FileLocks;
+import io.metroon.namespace.lease.LastChange;
 import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.LeaseRow.Phase;
@@ -163,7 +164,8 @@ public final class LeaseHandler {
                 tree.clockMillis() + Lease.LIFE_MILLIS,
                 Phase.ACTIVE,
                 0,
-                tree.principal().isReadOnly());
+                tree.principal().isReadOnly(),
+                0);
         save(lease);
         rows.mark(lease.expiryKey());
         rows.add(new LeaseKey.Count(), 1);
@@ -304,6 +306,7 @@ public final class LeaseHandler {
             FileLocks.of(rows, inode).without(List.of(lease)).save(rows, inode);
         }
         if (!leases.isOpen(inode)) {
+            LastChange.forget(rows, inode);
             tree.closed(inode);
         }
     }

@@ -3,6 +3,7 @@ package io.metroon.namespace.tree;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.dump.RevisionJump;
 import io.metroon.namespace.extent.Extents;
+import io.metroon.namespace.lease.LastChange;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
@@ -46,6 +47,8 @@ public final class Tree extends TreeView {
 
     /** The time of the log entry while changes have the time of a delegation's holder, whose clock must not date an object; else 0. */
     private long stampedArrivalNanos;
+
+    private boolean isStamped;
 
     private long nowNanos;
     private long stampMillis;
@@ -214,6 +217,7 @@ public final class Tree extends TreeView {
         if (overlay().isPending()) {
             copyUp(new FileNames(rows).first(path, number));
         }
+        LastChange.requireSeen(rows, path, handle, number);
         return new FileNames(rows).first(path, number);
     }
 
@@ -551,15 +555,24 @@ public final class Tree extends TreeView {
     private Inode update(LookupResult place, Inode before, Inode.Draft after, Consumer<Inode.Draft> edit) {
         if (before.nlink() == 0) {
             edit.accept(after);
+            noteContent(place, before, after);
             observers.forEach(observer -> observer.orphan(before, after.done()));
             return write(place, after, false);
         }
         observers.forEach(observer -> observer.willUpdate(place, before));
         List<LookupResult> others = announce(otherNames(place, before), before);
         edit.accept(after);
+        noteContent(place, before, after);
         observers.forEach(observer -> observer.update(place, before, after));
         updateNames(others, before, after);
         return write(place, after, false);
+    }
+
+    /** Only its holder has open files in a delegation, so a stamped change is foreign to nobody. */
+    private void noteContent(LookupResult place, Inode before, Inode.Draft after) {
+        if (after.contentVersion != before.contentVersion() && !isStamped) {
+            LastChange.note(rows, before.number(), place.path().anchor());
+        }
     }
 
     /** See {@link TreeObserver#willWrite}. */
@@ -686,12 +699,14 @@ public final class Tree extends TreeView {
         long entryNanos = nowNanos;
         nowNanos = nanos;
         reservedNumber = number;
+        isStamped = true;
         stampedArrivalNanos = nanos != entryNanos && has(Feature.ARRIVAL_TIMES) ? entryNanos : 0;
         try {
             changes.run();
         } finally {
             nowNanos = entryNanos;
             reservedNumber = 0;
+            isStamped = false;
             stampedArrivalNanos = 0;
         }
     }
