@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * request when there is nothing to unlock.
  */
 final class FileLocks {
-    /** The open through which each owner last asked for a lock. */
-    private final Map<Owner, OpenFile> owners = new HashMap<>();
+    /** The last request of each owner for a lock. */
+    private final Map<Owner, Asked> owners = new HashMap<>();
 
     private final Set<Owner> granted = new HashSet<>();
     /** On how many files of this client each owner was granted a lock. All files share it. */
@@ -28,17 +28,26 @@ final class FileLocks {
     /** The owners of the two kinds of locks are separate. */
     record Owner(long id, boolean flock) {}
 
+    /** Compared by identity. */
+    private static final class Asked {
+        private final OpenFile through;
+
+        Asked(OpenFile through) {
+            this.through = through;
+        }
+    }
+
     FileLocks(Map<Owner, Integer> lockedFiles) {
         this.lockedFiles = lockedFiles;
     }
 
-    /** Returns the open through which the owner had asked before; null if none. */
-    @Nullable OpenFile asks(Owner owner, OpenFile through) {
-        return owners.put(owner, through);
+    void asks(Owner owner, OpenFile through) {
+        owners.put(owner, new Asked(through));
     }
 
     @Nullable OpenFile openOf(Owner owner) {
-        return owners.get(owner);
+        Asked last = owners.get(owner);
+        return last == null ? null : last.through;
     }
 
     void granted(Owner owner) {
@@ -52,17 +61,32 @@ final class FileLocks {
         return granted.contains(owner);
     }
 
+    /** Returns what to run when the cluster has confirmed this. Until then a close must unlock again. */
+    Runnable releasesAll(Owner owner) {
+        ungrant(owner);
+        Asked last = owners.get(owner);
+        return () -> {
+            if (owners.remove(owner, last)) {
+                ungrant(owner);
+            }
+        };
+    }
+
     void forget(Owner owner) {
+        ungrant(owner);
+        owners.remove(owner);
+    }
+
+    private void ungrant(Owner owner) {
         if (granted.remove(owner)) {
             lockedFiles.computeIfPresent(owner, (same, count) -> count == 1 ? null : count - 1);
         }
-        owners.remove(owner);
     }
 
     List<Owner> ownersThrough(OpenFile open) {
         List<Owner> through = new ArrayList<>();
         owners.forEach((owner, its) -> {
-            if (open.equals(its)) {
+            if (open.equals(its.through)) {
                 through.add(owner);
             }
         });

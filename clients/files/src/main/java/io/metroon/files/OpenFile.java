@@ -516,7 +516,7 @@ public final class OpenFile implements AutoCloseable {
                 throw fenced.copy();
             }
             // Noted first: a lock whose outcome is unknown must be released too.
-            OpenFile unused = file.locks.asks(owner, this);
+            file.locks.asks(owner, this);
             return sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)), file.queue::change);
         });
         try {
@@ -627,13 +627,11 @@ public final class OpenFile implements AutoCloseable {
                 return;
             }
             boolean whole = range.start() == 0 && range.end() == RangeLock.TO_THE_END;
-            if (whole) {
-                file.locks.forget(owner);
-            }
+            Runnable done = whole ? file.locks.releasesAll(owner) : () -> {};
             released = sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)), file.queue::barrier)
                     .thenApply(outcomes -> {
-                        if (whole && Calls.failure(outcomes.get(0)) != null && !through.closed) {
-                            OpenFile unused = file.locks.asks(owner, through);
+                        if (Calls.failure(outcomes.get(0)) == null) {
+                            done.run();
                         }
                         return outcomes;
                     });
@@ -758,7 +756,7 @@ public final class OpenFile implements AutoCloseable {
         credit = new Credits.Credit(0, 0, files.credits.ask().askedNanos() - Credits.VALID_NANOS);
         for (Handover.LockOwner one : open.owners()) {
             FileLocks.Owner owner = new FileLocks.Owner(one.id(), one.flock());
-            OpenFile unused = file.locks.asks(owner, this);
+            file.locks.asks(owner, this);
             if (one.granted()) {
                 file.locks.granted(owner);
             }

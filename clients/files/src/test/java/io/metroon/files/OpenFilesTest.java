@@ -836,6 +836,29 @@ class OpenFilesTest {
         }
     }
 
+    /** As that of a program that is killed in an outage. */
+    @Test
+    @Tag("full")
+    void anUnlockThatNobodyWaitsFor_isRepeatedByTheClose() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)));
+                OpenFile stays = impatient.open(A, CREATE)) {
+            OpenFile file = impatient.open(A, OpenOptions.READ_WRITE);
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.losesRequests = true;
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> file.unlockAll(1, false)).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(Thread.interrupted()).isTrue();
+            file.close();
+            stays.flush();
+            relay.losesRequests = false;
+
+            eventually(() -> {
+                impatient.tick();
+                return stays.tryLock(lock(2, RangeLock.Type.EXCLUSIVE));
+            });
+        }
+    }
+
     /** As the file of a running program, which the kernel has read already. */
     @Test
     void anIdleLastingOpen_getsAnotherHandleWhenItsLeaseHasEnded() {
