@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *       So a directory that only this mount changes stays complete.
  * </ul>
  *
- * <p>Nothing in a snapshot is trusted, since the feed is silent about snapshots.
+ * <p>Nothing in a snapshot is trusted, since the feed is silent about snapshots. Nor is anything below a directory that the user can't list.
  */
 public final class Cache {
     /** The longest pause within a walk of a tree. */
@@ -56,7 +56,7 @@ public final class Cache {
     private ToLongFunction<Node> leases = node -> 0;
 
     private final long bytesMax;
-    private final Predicate<Stat> watchable;
+    private final Predicate<Stat> listable;
     private final Outdated outdated;
 
     private long feedRevision;
@@ -103,14 +103,14 @@ public final class Cache {
     /**
      * A cache that knows the mounted directory.
      *
-     * @param watchable whether the feed tells this user of the entries of a directory
+     * @param listable whether this user may list a directory. When the answers change, call {@link #dropAll}
      */
     public Cache(
             MetroonPath path,
             Stat root,
             long revision,
             long bytesMax,
-            Predicate<Stat> watchable,
+            Predicate<Stat> listable,
             Outdated outdated,
             Clock clock,
             SharedState state) {
@@ -118,7 +118,7 @@ public final class Cache {
         table = new NodeTable(path, root, state);
         feedRevision = revision;
         this.bytesMax = bytesMax;
-        this.watchable = watchable;
+        this.listable = listable;
         this.outdated = outdated;
     }
 
@@ -428,7 +428,12 @@ public final class Cache {
 
     private void setStat(Node node, Stat stat) {
         long before = table.bytes();
+        boolean wasListable = hasEntries(node) && isListable(node);
         table.setStat(node, stat);
+        node.listable = null;
+        if (wasListable && !isListable(node)) {
+            dropAll();
+        }
         if (table.bytes() > Math.max(before, bytesMax)) {
             outdated.crowded();
         }
@@ -445,7 +450,23 @@ public final class Cache {
 
     private boolean isWatched(Node node) {
         Link link = node.bestLink();
-        return link == null ? node == table.root : watchable.test(link.directory.stat);
+        return link == null ? node == table.root : tellsOfEntries(link.directory);
+    }
+
+    /** The feed tells only of entries that the user could find by listing, from the mounted directory down. */
+    private boolean tellsOfEntries(Node directory) {
+        return table.firstOnWay(directory, passed -> !isListable(passed)) == null;
+    }
+
+    private boolean isListable(Node directory) {
+        if (directory.listable == null) {
+            directory.listable = listable.test(directory.stat);
+        }
+        return directory.listable;
+    }
+
+    private static boolean hasEntries(Node node) {
+        return node.children != null || node.complete;
     }
 
     /** Takes the answer to a lookup, and hands it out. */
@@ -497,7 +518,7 @@ public final class Cache {
         }
         node.maybeMisplaced = false;
         link.seen = Math.max(link.seen, ticket.time());
-        link.trusted |= current && watchable.test(directory.stat);
+        link.trusted |= current && tellsOfEntries(directory);
         directory.complete &= link.trusted || !node.isLive();
         if (node.isLive() && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
             for (Link other : List.copyOf(node.links)) {
@@ -521,7 +542,12 @@ public final class Cache {
 
     private Link link(Node directory, Octets name, Node node) {
         Link link = table.link(directory, name, node);
-        link.made = link.made == 0 ? recent.now() : link.made;
+        if (link.made == 0) {
+            link.made = recent.now();
+            if (node.isLive() && hasEntries(node) && !tellsOfEntries(directory)) {
+                dropAll();
+            }
+        }
         return link;
     }
 
@@ -582,7 +608,7 @@ public final class Cache {
             items.add(new Item(entry.name(), stat.inode() ^ table.snapshotOf(directory, entry.name()), stat.type()));
         }
         listing.count += entries.size();
-        if (last && listing.whole && isCurrent(directory, ticket) && watchable.test(directory.stat)) {
+        if (last && listing.whole && isCurrent(directory, ticket) && tellsOfEntries(directory)) {
             int seen = 0;
             for (Link link : directory.childLinks()) {
                 if (link.seen < ticket.time()) {
@@ -643,7 +669,7 @@ public final class Cache {
         Node linked = table.live(stat.inode());
         Link link = place(directory, name, stat, ticket, linked != null && Stats.hasOnlyGainedName(linked.stat, stat));
         touch(directory, stat.ctime(), stat.isDirectory() ? 1 : 0, ticket);
-        link.node.complete = stat.isDirectory() && unheardOf && link.trusted && watchable.test(stat);
+        link.node.complete = stat.isDirectory() && unheardOf && link.trusted && isListable(link.node);
         link.node.listedVersion = stat.version();
         link.node.onlyOurs = true;
         return handOut(link);
@@ -721,7 +747,7 @@ public final class Cache {
             lose(target, stat.ctime(), ticket);
         }
         link(to, toName, moved).trusted =
-                source.trusted && !recent.wasTold(moved.inode, ticket.time()) && watchable.test(to.stat);
+                source.trusted && !recent.wasTold(moved.inode, ticket.time()) && tellsOfEntries(to);
         if (!exchange) {
             table.unlink(source, Fate.EXISTS);
         }
@@ -799,7 +825,7 @@ public final class Cache {
     /** Trusts a directory that was delegated when it was made, also if the feed has told of it before the answer. */
     public synchronized Found trustNew(Found found) {
         Node node = found.node();
-        if (!following || !isWatched(node) || !watchable.test(node.stat)) {
+        if (!following || !isWatched(node) || !isListable(node)) {
             return found;
         }
         node.links.forEach(link -> link.trusted = true);
@@ -841,6 +867,10 @@ public final class Cache {
         MetroonPath to = change.to();
         Node node = table.live(stat.inode());
         if (change.kind() == Change.Kind.UPDATED) {
+            // An event has no access control list, so only the cluster can tell that one may have shut the user out.
+            if (change.unlisted() && node != null && hasEntries(node)) {
+                dropAll();
+            }
             updated(node, stat);
             return;
         }
@@ -893,7 +923,7 @@ public final class Cache {
             node.toldVersion = stat.version();
             node.fresh = false;
             outdateKernel(node, stat);
-            if (stat.isDirectory() && watchable.test(node.stat) && !watchable.test(stat)) {
+            if (stat.isDirectory() && isListable(node) && !listable.test(stat)) {
                 dropAll();
             }
         }
@@ -974,6 +1004,7 @@ public final class Cache {
         for (Node node : table.all()) {
             node.fresh = false;
             node.toldVersion = 0;
+            node.listable = null;
             node.maybeMisplaced =
                     node != table.root && node.isLive() && node.stat.isDirectory() && node.fate == Fate.EXISTS;
             node.complete = false;

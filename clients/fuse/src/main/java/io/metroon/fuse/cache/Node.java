@@ -59,6 +59,9 @@ public final class Node {
     /** Whether a directory has no other names than its trusted links. */
     boolean complete;
 
+    /** Whether the user may list a directory, by its {@link #stat}; null until the cache has asked. */
+    @Nullable Boolean listable;
+
     /** A version that the directory had no later than when it was listed; -1 if this mount has changed it since. */
     long listedVersion;
     /** When a program last began to list it; 0 for never. */

@@ -16,9 +16,10 @@ import org.jspecify.annotations.Nullable;
  * @param from where the entry was; absent if it is new
  * @param to where it is; absent if it is gone
  * @param inode its attributes after the change, or the last ones
+ * @param hidesRights whether it may have changed who can list a directory, in a way that mode, owner and group don't show
  */
 record ChangeEvent(
-        Change.Kind kind, @Nullable Spot from, @Nullable Spot to, Inode inode) {
+        Change.Kind kind, @Nullable Spot from, @Nullable Spot to, Inode inode, boolean hidesRights) {
     private static final int HEAP_BYTES = 100;
     private static final int MESSAGE_BYTES = 400;
 

@@ -153,7 +153,8 @@ final class ChangeReader {
         } else if (to == null && arrived) {
             kind = Kind.DELETED;
         }
-        boolean unlisted = from == null && change.inode().isDirectory() && change.kind() != Kind.CREATED;
+        boolean unlisted = (from == null && change.inode().isDirectory() && change.kind() != Kind.CREATED)
+                || (limited != null && change.hidesRights());
         DirectoryPath directory =
                 to == null || change.to() == null ? null : change.to().directory();
         long parent = directory == null ? 0 : directory.inode();

@@ -159,8 +159,18 @@ final class ChangeRecorder implements TreeObserver {
     @Override
     public void update(LookupResult place, Inode before, Inode.Draft after) {
         if (cause.get().isVisible()) {
-            withPath(place).ifPresent(real -> note(Kind.UPDATED, real, real, after::done));
+            withPath(place).ifPresent(real -> note(Kind.UPDATED, real, real, after::done, hidesRights(before, after)));
         }
+    }
+
+    /** Access control lists are extended attributes, and the mode is their mask. */
+    private static boolean hidesRights(Inode before, Inode.Draft after) {
+        return before.isDirectory()
+                && after.hasXattrs
+                && (after.changesXattrs()
+                        || after.mode != before.mode()
+                        || !after.owner.equals(before.owner())
+                        || !after.group.equals(before.group()));
     }
 
     private Optional<LookupResult> withPath(LookupResult place) {
@@ -206,9 +216,18 @@ final class ChangeRecorder implements TreeObserver {
     }
 
     private void note(Kind kind, @Nullable LookupResult from, @Nullable LookupResult to, Supplier<Inode> inode) {
+        note(kind, from, to, inode, false);
+    }
+
+    private void note(
+            Kind kind,
+            @Nullable LookupResult from,
+            @Nullable LookupResult to,
+            Supplier<Inode> inode,
+            boolean hidesRights) {
         if (cause.get().isVisible()) {
-            ChangeEvent change =
-                    new ChangeEvent(kind, from == null ? null : spot(from), to == null ? null : spot(to), inode.get());
+            ChangeEvent change = new ChangeEvent(
+                    kind, from == null ? null : spot(from), to == null ? null : spot(to), inode.get(), hidesRights);
             add(change);
             outdate(change.inode());
         }

@@ -371,7 +371,8 @@ class ChangeFeedTest {
                 Change.Kind.CREATED,
                 null,
                 ChangeEvent.Spot.ROOT,
-                Inode.create(7, EntryType.FILE, 1, 1).done());
+                Inode.create(7, EntryType.FILE, 1, 1).done(),
+                false);
         for (long revision = 6; revision <= 200; revision++) {
             log.add(revision, 0, revision % 2 == 0 ? List.of(change) : List.of(), NewRights.NONE, 440);
         }
