@@ -20,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -76,7 +77,7 @@ class LateWritesModelTest {
     }
 
     private void writeBuffered(Anchor.Handle handle, Random random) {
-        Watched file = watched.get(handle);
+        Watched file = Objects.requireNonNull(watched.get(handle));
         long seen = random.nextLong(file.openedAt, tester.namespace.revision() + 1);
         long lapsed = lapsedAt.getOrDefault(handle.lease(), 0L);
         boolean late = away.contains(handle.lease()) || seen < lapsed;
