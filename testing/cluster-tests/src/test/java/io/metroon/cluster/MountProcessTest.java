@@ -136,6 +136,30 @@ class MountProcessTest {
         mounts.unmount(mounted);
     }
 
+    /** The processes see the second mount of their state directory, which is read-only, from then on. */
+    @Test
+    void onAReadOnlyDisk_aProcessTakesOver_andTheUnmountStoresWhatIsDelegated() throws Exception {
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to mount");
+        cluster.run("mkdir", "/read-only");
+        Path mounted = mounts.mount("/read-only", "m", "--delegate");
+        ProcessHandle first = mounts.process("m");
+        mounts.sh("state=$(echo .metroon/mounts/m-*) && mount --bind -o ro $state $state");
+        try {
+            first.destroyForcibly();
+            Awaitility.await()
+                    .atMost(Duration.ofMinutes(1))
+                    .until(() -> mounts.logs().contains("goes on without"));
+            mounts.sh("mkdir m/d && for i in $(seq 300); do echo $i > m/d/$i; done");
+
+            mounts.unmount(mounted);
+
+            assertThat(cluster.run("cat", "/read-only/d/300").out()).isEqualTo("300\n");
+        } finally {
+            mounts.sh("umount -l .metroon/mounts/m-*");
+        }
+    }
+
     /** The script takes the lock that the next process needs, and so keeps it from serving. */
     @Test
     void withoutAProcess_callsFailAfterTheTimeout_andAFileThatIsClosedMeanwhileLosesItsLock() throws Exception {

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -205,9 +206,7 @@ record MountProcess(MountPoint point, Path state) {
         try {
             return pidFile();
         } catch (IOException unwritable) {
-            terminal.err()
-                    .println("metroon: the mount goes on without " + pid()
-                            + ", so run sync on it before you unmount it: " + unwritable);
+            terminal.err().println("metroon: the mount goes on without " + pid() + ": " + unwritable);
             return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
         }
     }
@@ -277,13 +276,32 @@ record MountProcess(MountPoint point, Path state) {
         }
     }
 
-    /** Unmounts, and waits until the process has stored everything, if it is one of this user. */
+    /** For a process without a pid file. An fsync of the mounted directory stores what its delegations have answered. */
+    private void syncAndUnmount() throws IOException {
+        FileChannel top;
+        try {
+            top = FileChannel.open(point.directory());
+        } catch (FileSystemException deadOrOfAnother) {
+            point.unmount(false);
+            return;
+        }
+        try (top) {
+            top.force(true);
+        } catch (IOException unstored) {
+            point.unmount(false);
+            throw new IOException(
+                    point.directory() + " is unmounted, but changes may be lost: " + unstored.getMessage(), unstored);
+        }
+        point.unmount(false);
+    }
+
+    /** Unmounts, and waits until the process has stored everything. */
     void unmount() throws IOException, InterruptedException {
         FileChannel file;
         try {
             file = FileChannel.open(pid(), StandardOpenOption.READ, StandardOpenOption.WRITE);
-        } catch (NoSuchFileException ofAnother) {
-            point.unmount(false);
+        } catch (FileSystemException ofAnotherOrUnwritable) {
+            syncAndUnmount();
             return;
         }
         String said;

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class ProcessLock implements AutoCloseable {
     private static final int O_RDWR_CREAT_CLOEXEC = 02000102;
+    private static final int O_RDONLY_CLOEXEC = 02000000;
     private static final int LOCK_SH = 1;
     private static final int LOCK_EX = 2;
     private static final int LOCK_NB = 4;
@@ -70,13 +71,25 @@ public final class ProcessLock implements AutoCloseable {
     }
 
     private static int lock(Path file, int how) throws IOException {
-        int descriptor = Syscalls.call("open", Syscalls.path(file), O_RDWR_CREAT_CLOEXEC, 0600);
+        int descriptor = open(file);
         try {
             Syscalls.call("flock", descriptor, how);
             return descriptor;
         } catch (IOException failed) {
             Syscalls.close(descriptor);
             throw failed;
+        }
+    }
+
+    /** NFS locks only files that are open for writing. A local disk that has turned read-only locks others too. */
+    private static int open(Path file) throws IOException {
+        try {
+            return Syscalls.call("open", Syscalls.path(file), O_RDWR_CREAT_CLOEXEC, 0600);
+        } catch (Syscalls.Failure refused) {
+            if (refused.error != Errno.EROFS.number) {
+                throw refused;
+            }
+            return Syscalls.call("open", Syscalls.path(file), O_RDONLY_CLOEXEC, 0);
         }
     }
 
