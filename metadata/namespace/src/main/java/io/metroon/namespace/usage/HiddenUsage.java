@@ -14,6 +14,7 @@ import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -40,6 +41,31 @@ public final class HiddenUsage implements TreeObserver {
 
     /** Observers are told before rows are written, so these inodes are measured later. */
     private final Set<Long> changed = new LinkedHashSet<>();
+
+    /** The files that the current command has left without a name. */
+    private final Map<Long, Deletion> deleted = new HashMap<>();
+
+    /**
+     * A file that has lost its last name.
+     *
+     * @param freed what that has taken off the sums above it
+     * @param versioned whether a version has taken as much again
+     */
+    private record Deletion(Usage freed, boolean versioned) {
+        /**
+         * The part of a file's growth that a quota may refuse. No quota refuses a delete, so the charge of a deleted file only takes back the room
+         * that is left: none after a version, and maybe none in the directory of an earlier charge, unless a tenant takes it over.
+         */
+        Usage refusable(Usage more, boolean byTenant) {
+            return byTenant && !versioned
+                    ? more
+                    : more.minus(new Usage(
+                            Math.max(0, Math.min(more.files(), freed.files())),
+                            0,
+                            0,
+                            Math.max(0, Math.min(more.bytes(), freed.bytes()))));
+        }
+    }
 
     /** The value of both kinds of rows. */
     record Charge(long directory, Usage usage) {
@@ -76,6 +102,14 @@ public final class HiddenUsage implements TreeObserver {
     @Override
     public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
         note(before.number(), before.hasXattrs() && fate == Tree.Fate.FREED);
+        if (fate == Tree.Fate.ORPHANED && tree.has(Feature.HIDDEN_USAGE)) {
+            deleted.putIfAbsent(before.number(), new Deletion(Usage.of(before.type(), before.size()), false));
+        }
+    }
+
+    /** To be called when a version of an open file counts as growth, before the file loses its last name. */
+    public void versioned(Inode file) {
+        deleted.put(file.number(), new Deletion(Usage.of(file.type(), file.size()), true));
     }
 
     @Override
@@ -98,6 +132,9 @@ public final class HiddenUsage implements TreeObserver {
         if (step == Step.BEGIN || step == Step.RESET) {
             changed.clear();
         }
+        if (step != Step.BACKDATED) {
+            deleted.clear();
+        }
     }
 
     private void note(long inode, boolean mayDiffer) {
@@ -111,11 +148,12 @@ public final class HiddenUsage implements TreeObserver {
     }
 
     /**
-     * Measures the inodes that have changed, and returns how the totals have grown.
+     * Measures the inodes that have changed, and returns the growth that the quota of each directory may refuse.
      *
      * @param payer the directory for new charges; 0 for none
      */
     Map<Long, Usage> settle(long payer) {
+        Map<Long, Usage> totals = new LinkedHashMap<>();
         Map<Long, Usage> growth = new LinkedHashMap<>();
         for (long inode : changed) {
             Charge before = Objects.requireNonNullElse(chargeOf(tree, inode), new Charge(payer, Usage.NONE));
@@ -123,12 +161,15 @@ public final class HiddenUsage implements TreeObserver {
             if (!now.equals(before.usage())) {
                 long next = payer != 0 && now.bytes() > before.usage().bytes() ? payer : before.directory();
                 write(Table.HIDDEN_USAGE.tagged(CHARGE, inode), next, now);
-                growth.merge(before.directory(), Usage.NONE.minus(before.usage()), Usage::plus);
-                growth.merge(next, now, Usage::plus);
+                totals.merge(before.directory(), Usage.NONE.minus(before.usage()), Usage::plus);
+                totals.merge(next, now, Usage::plus);
+                Deletion deletion = deleted.get(inode);
+                Usage more = now.minus(before.usage());
+                growth.merge(next, deletion == null ? more : deletion.refusable(more, payer != 0), Usage::plus);
             }
         }
         changed.clear();
-        growth.forEach((directory, more) -> write(
+        totals.forEach((directory, more) -> write(
                 Table.HIDDEN_USAGE.tagged(TOTAL, directory),
                 directory,
                 of(tree, directory).plus(more)));

@@ -22,6 +22,9 @@ record Charges(Tree tree, SumKeeper sums) {
                 fate == Tree.Fate.UNDECIDED ? 0 : version.storage().extraBytes());
         Usage usage = version.totals().usage().minus(excused);
         charge(version.storage().charged(), version.top(), usage, requested);
+        if (requested && fate == Tree.Fate.ORPHANED) {
+            sums.hidden().versioned(version.inode());
+        }
         sums.addKept(version.inode(), usage, requested && fate != Tree.Fate.LINKED && fate != Tree.Fate.ORPHANED);
         if (excused.bytes() > 0) {
             charge(version.storage().charged(), version.top(), excused, false);

@@ -1,6 +1,7 @@
 package io.metroon.namespace.usage;
 
 import static io.metroon.namespace.machine.Tester.change;
+import static io.metroon.namespace.machine.Tester.content;
 import static io.metroon.namespace.machine.Tester.delete;
 import static io.metroon.namespace.machine.Tester.deleteAll;
 import static io.metroon.namespace.machine.Tester.directory;
@@ -8,6 +9,7 @@ import static io.metroon.namespace.machine.Tester.emptyTrash;
 import static io.metroon.namespace.machine.Tester.file;
 import static io.metroon.namespace.machine.Tester.path;
 import static io.metroon.namespace.machine.Tester.quota;
+import static io.metroon.namespace.machine.Tester.rename;
 import static io.metroon.namespace.machine.Tester.take;
 import static io.metroon.namespace.machine.Tester.truncate;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -22,12 +24,14 @@ import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Inode;
+import io.metroon.namespace.version.History;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
@@ -53,8 +57,11 @@ class TenantsTest {
 
     private static Tester cluster(int level) {
         // A restore of more than two entries is large.
-        Tester tester =
-                new Tester(NamespaceStore.inMemory(), new Limits(64 << 10, 64 << 10, 32, 5, 2, 100, 86_400_000), level);
+        return cluster(level, new Limits(64 << 10, 64 << 10, 32, 5, 2, 100, 86_400_000));
+    }
+
+    private static Tester cluster(int level, Limits limits) {
+        Tester tester = new Tester(NamespaceStore.inMemory(), limits, level);
         tester.must(directory("/v"), directory("/v/a"), directory("/v/b"), directory("/w"));
         tester.run(quota("/v/a", 1_000, QUOTA));
         tester.run(new Command.Account(new AccountChange.PutUser("root", true, List.of(), new byte[1])));
@@ -145,6 +152,66 @@ class TenantsTest {
         tester.load(tester.snapshot());
         must(tenant, delete("/v/a/f"));
         assertThat(tester.bytesIn(Table.HIDDEN_USAGE)).isZero();
+    }
+
+    private FilePath open(Caller caller, String name, LeaseChange.Access access) {
+        Anchor.Handle handle = new Anchor.Handle(lease(caller), 1);
+        must(
+                caller,
+                new Command.Lease(new LeaseChange.Open(handle, path(name), access, Attributes.NONE, false, false)));
+        return path(name).with(handle);
+    }
+
+    /** Opens or creates a file, and gives it a size. */
+    private FilePath open(Caller caller, String name, long size) {
+        FilePath open = open(caller, name, LeaseChange.Access.READ_WRITE);
+        must(caller, truncate(open, size));
+        return open;
+    }
+
+    private void exceeds(Caller caller, Command... commands) {
+        Command command = commands.length == 1 ? commands[0] : new Command.Transaction(List.of(commands));
+        assertThat(tester.refused(new Command.As(caller, command)).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
+    @Test
+    void anOpenFile_isDeletedInAFullVolumeWithVersions_andStaysCharged() {
+        must(ROOT, History.on("/v/a"));
+        Caller tenant = token(ROOT, "/v/a");
+        open(tenant, "/v/a/f", QUOTA);
+        must(ROOT, quota("/v/a", 1, QUOTA));
+        must(tenant, delete("/v/a/f"));
+
+        must(ROOT, quota("/v/a", 1_000, 2 * QUOTA + 1));
+        exceeds(tenant, content("/v/a/g", "12"));
+        must(tenant, content("/v/a/g", "1"));
+    }
+
+    @Test
+    void anOpenFile_isDeletedAlthoughItsAttributesAreChargedToAFullVolumeElsewhere() {
+        Caller tenant = token(ROOT, "/v/a");
+        must(tenant, note(open(tenant, "/v/a/f", QUOTA - 1), 1));
+        must(ROOT, rename("/v/a/f", "/w/f", Command.RenameMode.REPLACE));
+        open(tenant, "/v/a/g", QUOTA - 1);
+        must(ROOT, delete("/w/f"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void deletingAnOpenFile_makesNoRoomInItsTransaction(boolean versions) {
+        tester = cluster(FeatureLevel.NEWEST, Limits.DEFAULT);
+        if (versions) {
+            must(ROOT, History.on("/v/a"));
+        }
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath small = open(tenant, "/v/a/small", 0);
+        FilePath full = open(tenant, "/v/a/full", QUOTA);
+        exceeds(tenant, truncate(small, 1), delete("/v/a/small"));
+        exceeds(tenant, delete("/v/a/full"), truncate(small, 1));
+        exceeds(tenant, delete("/v/a/full"), truncate(full, QUOTA + 1));
+        if (versions) {
+            exceeds(tenant, delete("/v/a/full"), truncate(full, 0), truncate(small, 1));
+        }
     }
 
     static LongStream seeds() {
