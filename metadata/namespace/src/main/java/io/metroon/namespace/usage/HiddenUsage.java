@@ -10,11 +10,11 @@ import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
+import io.metroon.namespace.tree.Overlay;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * Counts what takes space, but is in the sum of no directory: open files without a name, and extended attributes beyond {@link #FREE_BYTES}.
  * A tenant could fill the disks with either. So if its token is for a directory, they count against the nearest quota at or above that, except the root's.
  *
- * <p>An inode stays charged to that directory, whoever changes or moves it, until it hides nothing or another tenant grows it. The total of a directory is the sum
- * of its charges. Apply thread only.
+ * <p>An inode is charged with all that it hides once a tenant's request makes that more. It stays charged to that directory, whoever changes or moves it,
+ * until it hides nothing or another tenant grows it. The total of a directory is the sum of its charges. Apply thread only.
  */
 public final class HiddenUsage implements TreeObserver {
     /** Of each entry, for ACLs, labels and the metadata of an object. A limit of entries bounds their sum. */
@@ -39,21 +39,32 @@ public final class HiddenUsage implements TreeObserver {
     private final Tree tree;
     private final Rows rows;
 
-    /** Observers are told before rows are written, so these inodes are measured later. */
-    private final Set<Long> changed = new LinkedHashSet<>();
-
-    /** The files that the current command has left without a name. */
-    private final Map<Long, Deletion> deleted = new HashMap<>();
+    /** The inodes that the current command has changed. Observers are told before rows are written, so these are measured later. */
+    private final Map<Long, Change> requested = new LinkedHashMap<>();
 
     /**
-     * A file that has lost its last name.
-     *
-     * @param freed what that has taken off the sums above it
-     * @param versioned whether a version has taken as much again
+     * The same for {@link Tree.Cause#BACKGROUND}, which only brings existing charges up to date. They outlast a rollback, since the guard of a batch
+     * copies up before the savepoint of the first item.
      */
-    private record Deletion(Usage freed, boolean versioned) {
+    private final Set<Long> inBackground = new LinkedHashSet<>();
+
+    /** What a command does to one inode. */
+    private static final class Change {
+        /** What the inode hid before, charged or not. Null if the caller makes no charges, so that only an existing one matters. */
+        final @Nullable Usage before;
+
+        /** What the loss of its last name has taken off the sums above it. */
+        Usage freed = Usage.NONE;
+
+        /** Whether a version has taken as much again. */
+        boolean versioned;
+
+        Change(@Nullable Usage before) {
+            this.before = before;
+        }
+
         /**
-         * The part of a file's growth that a quota may refuse. No quota refuses a delete, so the charge of a deleted file only takes back the room
+         * The part of its growth that a quota may refuse. No quota refuses a delete, so the charge of a deleted file only takes back the room
          * that is left: none after a version, and maybe none in the directory of an earlier charge, unless a tenant takes it over.
          */
         Usage refusable(Usage more, boolean byTenant) {
@@ -69,6 +80,8 @@ public final class HiddenUsage implements TreeObserver {
 
     /** The value of both kinds of rows. */
     record Charge(long directory, Usage usage) {
+        static final Charge NONE = new Charge(0, Usage.NONE);
+
         static Charge decode(byte[] value) {
             ByteReader in = RowFormat.payload(value);
             return new Charge(in.varint(), Usage.read(in));
@@ -102,14 +115,20 @@ public final class HiddenUsage implements TreeObserver {
     @Override
     public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
         note(before.number(), before.hasXattrs() && fate == Tree.Fate.FREED);
-        if (fate == Tree.Fate.ORPHANED && tree.has(Feature.HIDDEN_USAGE)) {
-            deleted.putIfAbsent(before.number(), new Deletion(Usage.of(before.type(), before.size()), false));
+        // A recursive delete may free entries itself, with the cause BACKGROUND, but never while a restore is being
+        // written.
+        if (fate == Tree.Fate.ORPHANED
+                && tree.has(Feature.HIDDEN_USAGE)
+                && (isRequested() || !tree.overlay().isWriting(Overlay.NOW))) {
+            changeOf(before.number()).freed = Usage.of(before.type(), before.size());
         }
     }
 
     /** To be called when a version of an open file counts as growth, before the file loses its last name. */
     public void versioned(Inode file) {
-        deleted.put(file.number(), new Deletion(Usage.of(file.type(), file.size()), true));
+        if (isRequested()) {
+            changeOf(file.number()).versioned = true;
+        }
     }
 
     @Override
@@ -130,21 +149,32 @@ public final class HiddenUsage implements TreeObserver {
     @Override
     public void on(Step step) {
         if (step == Step.BEGIN || step == Step.RESET) {
-            changed.clear();
+            inBackground.clear();
+            requested.clear();
+        } else if (step == Step.ROLLBACK) {
+            requested.clear();
         }
-        if (step != Step.BACKDATED) {
-            deleted.clear();
-        }
+    }
+
+    private boolean isRequested() {
+        return tree.has(Feature.HIDDEN_USAGE) && tree.cause() != Tree.Cause.BACKGROUND;
     }
 
     private void note(long inode, boolean mayDiffer) {
-        if (mayDiffer && tree.has(Feature.HIDDEN_USAGE)) {
-            changed.add(inode);
+        if (mayDiffer && isRequested()) {
+            changeOf(inode);
+        } else if (mayDiffer && tree.has(Feature.HIDDEN_USAGE)) {
+            inBackground.add(inode);
         }
     }
 
+    private Change changeOf(long inode) {
+        return requested.computeIfAbsent(
+                inode, first -> new Change(tree.permissions().scope() == TreeView.ROOT ? null : measure(inode)));
+    }
+
     boolean isSettled() {
-        return changed.isEmpty();
+        return requested.isEmpty() && inBackground.isEmpty();
     }
 
     /**
@@ -155,20 +185,30 @@ public final class HiddenUsage implements TreeObserver {
     Map<Long, Usage> settle(long payer) {
         Map<Long, Usage> totals = new LinkedHashMap<>();
         Map<Long, Usage> growth = new LinkedHashMap<>();
+        Set<Long> changed = new LinkedHashSet<>(inBackground);
+        changed.addAll(requested.keySet());
         for (long inode : changed) {
-            Charge before = Objects.requireNonNullElse(chargeOf(tree, inode), new Charge(payer, Usage.NONE));
-            Usage now = before.directory() == 0 ? Usage.NONE : measure(inode);
-            if (!now.equals(before.usage())) {
-                long next = payer != 0 && now.bytes() > before.usage().bytes() ? payer : before.directory();
+            Change change = requested.get(inode);
+            Charge before = Objects.requireNonNullElse(chargeOf(tree, inode), Charge.NONE);
+            if (before.directory() == 0 && (change == null || payer == 0)) {
+                continue;
+            }
+            Usage now = measure(inode);
+            Usage more =
+                    change == null ? Usage.NONE : now.minus(Objects.requireNonNullElse(change.before, before.usage()));
+            long next = payer != 0 && (more.entries() > 0 || more.bytes() > 0) ? payer : before.directory();
+            if (next != 0 && !before.equals(new Charge(next, now))) {
                 write(Table.HIDDEN_USAGE.tagged(CHARGE, inode), next, now);
                 totals.merge(before.directory(), Usage.NONE.minus(before.usage()), Usage::plus);
                 totals.merge(next, now, Usage::plus);
-                Deletion deletion = deleted.get(inode);
-                Usage more = now.minus(before.usage());
-                growth.merge(next, deletion == null ? more : deletion.refusable(more, payer != 0), Usage::plus);
+            }
+            if (next != 0 && change != null) {
+                growth.merge(next, change.refusable(more, payer != 0), Usage::plus);
             }
         }
-        changed.clear();
+        inBackground.clear();
+        requested.clear();
+        totals.remove(0L);
         totals.forEach((directory, more) -> write(
                 Table.HIDDEN_USAGE.tagged(TOTAL, directory),
                 directory,

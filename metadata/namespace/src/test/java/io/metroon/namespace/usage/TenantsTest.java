@@ -214,6 +214,81 @@ class TenantsTest {
         }
     }
 
+    @Test
+    void attributesThatWereNeverCharged_shrinkForFree_andCountOnceTheyGrow() {
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath file = open(tenant, "/v/a/f", QUOTA);
+        must(ROOT, note(file.with(null), 2_000));
+        must(tenant, note(file, 1_000));
+        assertThat(tester.bytesIn(Table.HIDDEN_USAGE)).isZero();
+
+        must(tenant, truncate(file, QUOTA - 1_000));
+        exceeds(tenant, note(file, 1_001));
+    }
+
+    @Test
+    void anOpenFileWithAttributesThatWereNeverCharged_isDeletedInAFullVolume() {
+        Caller tenant = token(ROOT, "/v/a");
+        open(tenant, "/v/a/f", QUOTA);
+        must(ROOT, note(path("/v/a/f"), 2_000));
+        must(tenant, delete("/v/a/f"));
+    }
+
+    @Test
+    void aNamelessFileThatWasNeverCharged_shrinksInAFullVolume() {
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath file = open(tenant, "/v/a/f", QUOTA);
+        must(ROOT, delete("/v/a/f"));
+        open(tenant, "/v/a/g", QUOTA);
+        must(tenant, truncate(file, 10));
+        exceeds(tenant, truncate(file, 11));
+    }
+
+    @Test
+    void whatAPendingRestoreWrites_isNotChargedToTheTenantWhoPasses() {
+        for (String name : List.of("/v/a/f", "/v/a/g", "/v/a/h")) {
+            must(ROOT, file(name));
+            must(ROOT, note(path(name), QUOTA + 1));
+        }
+        must(ROOT, take("/v", "s"));
+        List.of("/v/a/f", "/v/a/g", "/v/a/h").forEach(name -> must(ROOT, delete(name)));
+        Caller tenant = token(ROOT, "/v/a");
+        must(ROOT, RollbackTest.back("/v", "s", "before"));
+        assertThat(tester.namespace.isRestoring()).isTrue();
+
+        must(tenant, Tester.chmod("/v/a/f", 0600));
+        must(tenant, note(path("/v/a/g"), QUOTA));
+        assertThat(tester.bytesIn(Table.HIDDEN_USAGE)).isZero();
+    }
+
+    @Test
+    void anOpenFileThatARecursiveDeleteFreesAtOnce_isCharged() {
+        must(ROOT, History.on("/v/a"));
+        must(ROOT, directory("/v/a/d"));
+        Caller tenant = token(ROOT, "/v/a");
+        open(tenant, "/v/a/d/f", QUOTA / 2);
+        must(tenant, deleteAll("/v/a/d"));
+        exceeds(tenant, content("/v/a/g", "1"));
+    }
+
+    @Test
+    void aRefusedItemOfABatch_chargesNothingToTheNext() {
+        for (String top : List.of("/v/a/one", "/v/a/two")) {
+            must(ROOT, directory(top));
+            must(ROOT, History.on(top));
+        }
+        must(ROOT, directory("/v/a/two/d"));
+        must(ROOT, note(path("/v/a/two/d"), QUOTA + 1));
+        // The rename is refused only after it has removed its target.
+        Command batch = new Command.Batch(List.of(
+                new Command.Keyed(rename("/v/a/one", "/v/a/two/d", Command.RenameMode.REPLACE), null),
+                new Command.Keyed(file("/v/a/f"), null)));
+
+        assertThat(((Reply.Results) must(token(ROOT, "/v/a"), batch)).items())
+                .extracting(item -> item.reply() instanceof Refusal refusal ? refusal.code() : null)
+                .containsExactly(ErrorCode.EBUSY, null);
+    }
+
     static LongStream seeds() {
         return Seeds.of("tenants", Effort.of(2, 50));
     }
