@@ -52,7 +52,7 @@ public record Accounts(View view) {
         return Optional.ofNullable(user(name)).map(user -> new Caller(name, user.groups()));
     }
 
-    @Nullable Token token(long number) {
+    public @Nullable Token token(long number) {
         RowKey key = new AccountKey.OfToken(number);
         byte[] value = view.get(key);
         return value == null ? null : token(new Row(key.bytes(), value));

@@ -15,19 +15,22 @@ import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Counts what takes space, but is in the sum of no directory: open files without a name, and extended attributes beyond {@link #FREE_BYTES}.
- * A tenant could fill the disks with either. So if its token is for a directory, they count against the nearest quota at or above that, except the root's.
+ * A tenant could fill the disks with either. So they count against the quotas at and above its token: see {@link Payers}.
  *
- * <p>An inode is charged with all that it hides once a tenant's request makes that more. It stays charged to that directory, whoever changes or moves it,
- * until it hides nothing or another tenant grows it. The total of a directory is the sum of its charges. Apply thread only.
+ * <p>An inode is charged with all that it hides once a tenant's request makes that more. It stays charged to those directories, whoever changes or
+ * moves it, until it hides nothing or a tenant grows it again. The total of a directory is the sum of its charges. Apply thread only.
  */
 public final class HiddenUsage implements TreeObserver {
     /** Of each entry, for ACLs, labels and the metadata of an object. A limit of entries bounds their sum. */
@@ -47,6 +50,9 @@ public final class HiddenUsage implements TreeObserver {
      * copies up before the savepoint of the first item.
      */
     private final Set<Long> inBackground = new LinkedHashSet<>();
+
+    /** The directory of the last entry that a request has changed; 0 for none. A token for a file changes only that file. */
+    private long directory;
 
     /** What a command does to one inode. */
     private static final class Change {
@@ -78,13 +84,28 @@ public final class HiddenUsage implements TreeObserver {
         }
     }
 
-    /** The value of both kinds of rows. */
-    record Charge(long directory, Usage usage) {
-        static final Charge NONE = new Charge(0, Usage.NONE);
+    /** The value of all rows. A total names only its own directory. */
+    record Charge(List<Long> payers, Usage usage) {
+        static final Charge NONE = new Charge(List.of(), Usage.NONE);
 
         static Charge decode(byte[] value) {
             ByteReader in = RowFormat.payload(value);
-            return new Charge(in.varint(), Usage.read(in));
+            List<Long> payers = new ArrayList<>(List.of(in.varint()));
+            Usage usage = Usage.read(in);
+            while (!in.atEnd()) {
+                payers.add(in.varint());
+            }
+            return new Charge(payers, usage);
+        }
+
+        byte[] encode() {
+            ByteWriter bytes = usage.write(new ByteWriter(24).varint(payers.get(0)));
+            payers.subList(1, payers.size()).forEach(bytes::varint);
+            return bytes.toBytes();
+        }
+
+        void addTo(Map<Long, Usage> byDirectory) {
+            payers.forEach(payer -> byDirectory.merge(payer, usage, Usage::plus));
         }
     }
 
@@ -95,16 +116,16 @@ public final class HiddenUsage implements TreeObserver {
 
     /** What is charged to a directory. */
     static Usage of(TreeView tree, long directory) {
-        byte[] value =
-                tree.has(Feature.HIDDEN_USAGE) ? tree.view().get(Table.HIDDEN_USAGE.tagged(TOTAL, directory)) : null;
-        return value == null ? Usage.NONE : Charge.decode(value).usage();
+        return read(tree, TOTAL, directory).usage();
     }
 
-    /** Null if the inode is charged to no directory. */
-    static @Nullable Charge chargeOf(TreeView tree, long inode) {
-        byte[] value =
-                tree.has(Feature.HIDDEN_USAGE) ? tree.view().get(Table.HIDDEN_USAGE.tagged(CHARGE, inode)) : null;
-        return value == null ? null : Charge.decode(value);
+    static Charge chargeOf(TreeView tree, long inode) {
+        return read(tree, CHARGE, inode);
+    }
+
+    private static Charge read(TreeView tree, char kind, long number) {
+        byte[] value = tree.has(Feature.HIDDEN_USAGE) ? tree.view().get(Table.HIDDEN_USAGE.tagged(kind, number)) : null;
+        return value == null ? Charge.NONE : Charge.decode(value);
     }
 
     @Override
@@ -115,6 +136,9 @@ public final class HiddenUsage implements TreeObserver {
     @Override
     public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
         note(before.number(), before.hasXattrs() && fate == Tree.Fate.FREED);
+        if (isRequested() && from != null) {
+            directory = from.directory();
+        }
         // A recursive delete may free entries itself, with the cause BACKGROUND, but never while a restore is being
         // written.
         if (fate == Tree.Fate.ORPHANED
@@ -138,6 +162,10 @@ public final class HiddenUsage implements TreeObserver {
 
     @Override
     public void update(LookupResult place, Inode before, Inode.Draft after) {
+        // The further names of a file have no entry, and may be anywhere.
+        if (isRequested() && place.dentry() != null) {
+            directory = place.directory();
+        }
         note(after.number(), after.changesXattrs());
     }
 
@@ -148,6 +176,7 @@ public final class HiddenUsage implements TreeObserver {
 
     @Override
     public void on(Step step) {
+        directory = step == Step.BACKDATED ? directory : 0;
         if (step == Step.BEGIN || step == Step.RESET) {
             inBackground.clear();
             requested.clear();
@@ -177,43 +206,57 @@ public final class HiddenUsage implements TreeObserver {
         return requested.isEmpty() && inBackground.isEmpty();
     }
 
+    /** The directories that pay for what the current command has added. */
+    List<Long> payers(LongFunction<Sum> sums) {
+        return requested.isEmpty() ? List.of() : Payers.of(tree, sums, directory);
+    }
+
     /**
      * Measures the inodes that have changed, and returns the growth that the quota of each directory may refuse.
      *
-     * @param payer the directory for new charges; 0 for none
+     * @param payers of new charges; none unless the caller is a tenant
      */
-    Map<Long, Usage> settle(long payer) {
+    Map<Long, Usage> settle(List<Long> payers) {
         Map<Long, Usage> totals = new LinkedHashMap<>();
         Map<Long, Usage> growth = new LinkedHashMap<>();
         Set<Long> changed = new LinkedHashSet<>(inBackground);
         changed.addAll(requested.keySet());
         for (long inode : changed) {
             Change change = requested.get(inode);
-            Charge before = Objects.requireNonNullElse(chargeOf(tree, inode), Charge.NONE);
-            if (before.directory() == 0 && (change == null || payer == 0)) {
+            Charge before = chargeOf(tree, inode);
+            if (before.payers().isEmpty() && (change == null || payers.isEmpty())) {
                 continue;
             }
             Usage now = measure(inode);
             Usage more =
                     change == null ? Usage.NONE : now.minus(Objects.requireNonNullElse(change.before, before.usage()));
-            long next = payer != 0 && (more.entries() > 0 || more.bytes() > 0) ? payer : before.directory();
-            if (next != 0 && !before.equals(new Charge(next, now))) {
-                write(Table.HIDDEN_USAGE.tagged(CHARGE, inode), next, now);
-                totals.merge(before.directory(), Usage.NONE.minus(before.usage()), Usage::plus);
-                totals.merge(next, now, Usage::plus);
-            }
-            if (next != 0 && change != null) {
-                growth.merge(next, change.refusable(more, payer != 0), Usage::plus);
+            List<Long> next = nextPayers(before, more, payers);
+            replace(CHARGE, inode, before, new Charge(next, now), totals);
+            if (change != null) {
+                new Charge(next, change.refusable(more, !payers.isEmpty())).addTo(growth);
             }
         }
         inBackground.clear();
         requested.clear();
-        totals.remove(0L);
-        totals.forEach((directory, more) -> write(
-                Table.HIDDEN_USAGE.tagged(TOTAL, directory),
-                directory,
-                of(tree, directory).plus(more)));
+        addToTotals(totals);
         return growth;
+    }
+
+    private static List<Long> nextPayers(Charge before, Usage more, List<Long> payers) {
+        return !payers.isEmpty() && (more.entries() > 0 || more.bytes() > 0) ? payers : before.payers();
+    }
+
+    private void replace(char kind, long number, Charge before, Charge after, Map<Long, Usage> totals) {
+        if (!after.payers().isEmpty() && !after.equals(before)) {
+            write(kind, number, after);
+            new Charge(before.payers(), Usage.NONE.minus(before.usage())).addTo(totals);
+            after.addTo(totals);
+        }
+    }
+
+    private void addToTotals(Map<Long, Usage> totals) {
+        totals.forEach((payer, more) ->
+                write(TOTAL, payer, new Charge(List.of(payer), of(tree, payer).plus(more))));
     }
 
     private Usage measure(long number) {
@@ -224,12 +267,12 @@ public final class HiddenUsage implements TreeObserver {
                 xattrs == null ? 0 : Math.max(0, RowFormat.payload(xattrs).rest().length - FREE_BYTES));
     }
 
-    private void write(RowKey key, long directory, Usage usage) {
-        if (usage.equals(Usage.NONE)) {
+    private void write(char kind, long number, Charge charge) {
+        RowKey key = Table.HIDDEN_USAGE.tagged(kind, number);
+        if (charge.usage().equals(Usage.NONE)) {
             rows.remove(key);
         } else {
-            rows.putPayload(
-                    key, usage.write(new ByteWriter(24).varint(directory)).toBytes());
+            rows.putPayload(key, charge.encode());
         }
     }
 }

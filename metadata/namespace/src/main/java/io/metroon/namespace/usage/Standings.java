@@ -243,10 +243,12 @@ public record Standings(TreeView tree) {
         long room = Math.min(
                 sum(new UsageKey.OfOwner(false, file.owner())).room(tree.overlay()),
                 sum(new UsageKey.OfOwner(true, file.group())).room(tree.overlay()));
-        HiddenUsage.Charge charge = file.nlink() == 0 ? HiddenUsage.chargeOf(tree, file.number()) : null;
-        if (charge != null) {
-            RowKey payer = new UsageKey.OfDirectory(charge.directory());
-            return Math.min(room, withHidden(payer, sum(payer)).room(tree.overlay()));
+        if (file.nlink() == 0) {
+            for (long payer : HiddenUsage.chargeOf(tree, file.number()).payers()) {
+                RowKey key = new UsageKey.OfDirectory(payer);
+                room = Math.min(room, withHidden(key, sum(key)).room(tree.overlay()));
+            }
+            return room;
         }
         int rows = 0;
         for (LookupResult name : new FileNames(tree.view()).of(FilePath.ROOT, file.number())) {

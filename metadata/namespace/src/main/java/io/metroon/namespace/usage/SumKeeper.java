@@ -125,7 +125,7 @@ public final class SumKeeper implements TreeObserver {
     public void flush() {
         if (!hidden.isSettled()) {
             // Housekeeping has freed or restored entries.
-            var unused = hidden.settle(0);
+            var unused = hidden.settle(List.of());
         }
         for (Line line : lines.values()) {
             // Most sums differ in their entries, and the generated equals of records is slow until it is compiled.
@@ -481,13 +481,7 @@ public final class SumKeeper implements TreeObserver {
     }
 
     private void chargeHidden() {
-        long nearest = tree.permissions().scope();
-        while (nearest != 0
-                && nearest != TreeView.ROOT
-                && !directory(nearest).now.isLimited()) {
-            nearest = directory(nearest).now.parent();
-        }
-        hidden.settle(nearest == TreeView.ROOT ? 0 : nearest).forEach((payer, more) -> {
+        hidden.settle(hidden.payers(at -> directory(at).now)).forEach((payer, more) -> {
             Line line = directory(payer);
             set(line, line.now);
             line.growth = line.growth.plus(more);

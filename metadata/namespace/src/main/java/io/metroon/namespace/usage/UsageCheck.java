@@ -149,7 +149,7 @@ public final class UsageCheck implements SnapshotReader.RowCheck {
     private void addHidden(Row row) {
         HiddenUsage.Charge charge = HiddenUsage.Charge.decode(row.value());
         hidden += (row.key()[0] == HiddenUsage.CHARGE ? 1 : -1)
-                * ofDirectory(charge.directory())
+                * charge.payers().stream().mapToLong(this::ofDirectory).sum()
                 * weight(charge.usage());
     }
 

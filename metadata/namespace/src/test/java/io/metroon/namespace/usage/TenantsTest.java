@@ -18,6 +18,8 @@ import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Tester;
@@ -38,6 +40,7 @@ import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -287,6 +290,55 @@ class TenantsTest {
         assertThat(((Reply.Results) must(token(ROOT, "/v/a"), batch)).items())
                 .extracting(item -> item.reply() instanceof Refusal refusal ? refusal.code() : null)
                 .containsExactly(ErrorCode.EBUSY, null);
+    }
+
+    private long room(Caller caller, FilePath open) {
+        Query room = new Query.GetRoom((Anchor.Handle) Objects.requireNonNull(open.anchor()));
+        return ((Reply.Counted) tester.ask(new Query.As(caller, room))).usage().bytes();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2, 12})
+    void nearerQuotas_hideNothingFromThoseAbove(int nearer) throws IOException {
+        must(ROOT, quota("/v", 1_000, Quota.UNLIMITED));
+        String scope = "/v/a";
+        for (int depth = 0; depth < nearer; depth++) {
+            scope += "/d";
+            must(ROOT, directory(scope));
+            must(ROOT, quota(scope, 1_000, Quota.UNLIMITED));
+        }
+        Caller tenant = token(ROOT, scope);
+        FilePath nameless = open(tenant, scope, LeaseChange.Access.TEMPORARY);
+        exceeds(tenant, truncate(nameless, QUOTA + 1));
+        exceeds(tenant, note(path(scope), QUOTA + 1));
+        must(tenant, truncate(nameless, QUOTA - 1));
+        assertThat(room(tenant, nameless)).isOne();
+        exceeds(ROOT, content("/v/a/f", "12"));
+
+        tester.load(tester.snapshot());
+        must(tenant, truncate(nameless, 0));
+        must(ROOT, content("/v/a/f", "12"));
+    }
+
+    @Test
+    void aTokenForAFile_paysAtTheFilesDirectory() {
+        must(ROOT, file("/v/a/f"));
+        Caller tenant = token(ROOT, "/v/a/f");
+        exceeds(tenant, note(path("/v/a/f"), QUOTA + 1));
+        must(tenant, note(path("/v/a/f"), QUOTA));
+        exceeds(ROOT, content("/v/a/g", "1"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/v/a/d", "/v/a/d/f"})
+    void aTokenForWhatIsDeleted_paysWhereItsMakerDoes(String scope) {
+        must(ROOT, directory("/v/a/d"));
+        must(ROOT, file("/v/a/d/f"));
+        Caller made = token(token(ROOT, "/v/a"), scope);
+        FilePath file = open(made, "/v/a/d/f", 0);
+        must(ROOT, delete("/v/a/d/f"));
+        must(ROOT, delete("/v/a/d"));
+        exceeds(made, truncate(file, QUOTA + 1));
     }
 
     static LongStream seeds() {
