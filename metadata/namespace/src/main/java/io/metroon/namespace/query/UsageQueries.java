@@ -52,8 +52,10 @@ record UsageQueries(VisibleTree tree, Counters counters) {
             throw new RefusedException(
                     ErrorCode.ENODATA, "usage is counted when every member of the cluster has this release");
         } else if (query instanceof Query.GetRoom room) {
-            Inode file = tree.findFile(FilePath.ROOT.with(room.handle()), false).inode();
-            return new Reply.Counted(Usage.NONE.plusBytes(new Versions(tree).room(file, standings.room(file))));
+            PathWalk.Found found = tree.findFile(FilePath.ROOT.with(room.handle()), false);
+            Inode file = found.inode();
+            long bytes = standings.room(found.place(), file, counters.level());
+            return new Reply.Counted(Usage.NONE.plusBytes(new Versions(tree).room(file, bytes)));
         } else if (query instanceof Query.GetDirectoryUsage usage) {
             return standings.ofDirectory(usage.path(), directory(usage.path()));
         } else if (query instanceof Query.GetSubdirectoryUsage usage) {

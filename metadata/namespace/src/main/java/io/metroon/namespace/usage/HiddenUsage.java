@@ -3,6 +3,7 @@ package io.metroon.namespace.usage;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.bytes.ByteReader;
 import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
@@ -23,6 +24,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongFunction;
+import java.util.function.LongUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,14 +32,18 @@ import org.jspecify.annotations.Nullable;
  * A tenant could fill the disks with either. So they count against the quotas at and above its token: see {@link Payers}.
  *
  * <p>An inode is charged with all that it hides once a tenant's request makes that more. It stays charged to those directories, whoever changes or
- * moves it, until it hides nothing or a tenant grows it again. The total of a directory is the sum of its charges. Apply thread only.
+ * moves it, until it hides nothing or a tenant grows it again. The total of a directory is the sum of its charges.
+ *
+ * <p>Open files can also grow below a deleted directory. That is charged in the same way, but in one row for the deleted directory, so that an
+ * undelete drops it in constant time. Apply thread only.
  */
 public final class HiddenUsage implements TreeObserver {
     /** Of each entry, for ACLs, labels and the metadata of an object. A limit of entries bounds their sum. */
     private static final int FREE_BYTES = 1_024;
 
-    static final char CHARGE = 'I';
-    private static final char TOTAL = 'D';
+    static final char TOTAL = 'D';
+    private static final char CHARGE = 'I';
+    private static final char TRASHED = 'T';
 
     private final Tree tree;
     private final Rows rows;
@@ -50,6 +56,9 @@ public final class HiddenUsage implements TreeObserver {
      * copies up before the savepoint of the first item.
      */
     private final Set<Long> inBackground = new LinkedHashSet<>();
+
+    /** By how many bytes the current command has changed the files below each deleted directory. */
+    private final Map<Long, Long> inTrash = new LinkedHashMap<>();
 
     /** The directory of the last entry that a request has changed; 0 for none. A token for a file changes only that file. */
     private long directory;
@@ -119,8 +128,29 @@ public final class HiddenUsage implements TreeObserver {
         return read(tree, TOTAL, directory).usage();
     }
 
-    static Charge chargeOf(TreeView tree, long inode) {
-        return read(tree, CHARGE, inode);
+    /** By how many bytes the caller can grow an open file that no path leads to. */
+    static long room(TreeView tree, LookupResult place, Inode file, LongUnaryOperator roomOf) {
+        boolean nameless = file.nlink() == 0;
+        Charge charge = nameless ? read(tree, CHARGE, file.number()) : read(tree, TRASHED, deletedAbove(place));
+        long bytes = (nameless ? measure(tree, file.number()) : charge.usage()).bytes();
+        List<Long> payers = Payers.of(tree, at -> Sum.of(tree.view(), new UsageKey.OfDirectory(at)), place.directory());
+        long room = Long.MAX_VALUE;
+        for (long payer : payers.isEmpty() ? charge.payers() : payers) {
+            long free = roomOf.applyAsLong(payer);
+            // The first growth brings a new payer all that is hidden already.
+            long uncharged = free == Long.MAX_VALUE || charge.payers().contains(payer) ? 0 : bytes;
+            room = Math.min(room, Math.max(0, free - uncharged));
+        }
+        return room;
+    }
+
+    /** The deleted directory in which the real path of a place ends. */
+    private static long deletedAbove(LookupResult place) {
+        LookupResult top = place;
+        while (top.above() != null) {
+            top = top.above();
+        }
+        return top.directory();
     }
 
     private static Charge read(TreeView tree, char kind, long number) {
@@ -131,10 +161,24 @@ public final class HiddenUsage implements TreeObserver {
     @Override
     public void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
         note(after.number(), after.changesXattrs());
+        if (before != null && before.isDirectory()) {
+            releaseDeleted(before.number());
+        }
+    }
+
+    private void releaseDeleted(long deleted) {
+        inTrash.remove(deleted);
+        Charge before = read(tree, TRASHED, deleted);
+        Map<Long, Usage> totals = new LinkedHashMap<>();
+        replace(TRASHED, deleted, before, new Charge(before.payers(), Usage.NONE), totals);
+        addToTotals(totals);
     }
 
     @Override
     public void unlink(@Nullable LookupResult from, Inode before, Tree.Fate fate) {
+        if (from == null && fate == Tree.Fate.FREED) {
+            releaseDeleted(before.number());
+        }
         note(before.number(), before.hasXattrs() && fate == Tree.Fate.FREED);
         if (isRequested() && from != null) {
             directory = from.directory();
@@ -165,6 +209,10 @@ public final class HiddenUsage implements TreeObserver {
         // The further names of a file have no entry, and may be anywhere.
         if (isRequested() && place.dentry() != null) {
             directory = place.directory();
+            // A handle leads into a deleted directory only if the file has no name elsewhere.
+            if (after.size != before.size() && place.path().anchor() instanceof Anchor.Handle && !place.hasPath()) {
+                inTrash.merge(deletedAbove(place), after.size - before.size(), Long::sum);
+            }
         }
         note(after.number(), after.changesXattrs());
     }
@@ -179,9 +227,10 @@ public final class HiddenUsage implements TreeObserver {
         directory = step == Step.BACKDATED ? directory : 0;
         if (step == Step.BEGIN || step == Step.RESET) {
             inBackground.clear();
+        }
+        if (step == Step.BEGIN || step == Step.RESET || step == Step.ROLLBACK) {
             requested.clear();
-        } else if (step == Step.ROLLBACK) {
-            requested.clear();
+            inTrash.clear();
         }
     }
 
@@ -199,16 +248,16 @@ public final class HiddenUsage implements TreeObserver {
 
     private Change changeOf(long inode) {
         return requested.computeIfAbsent(
-                inode, first -> new Change(tree.permissions().scope() == TreeView.ROOT ? null : measure(inode)));
+                inode, first -> new Change(tree.permissions().scope() == TreeView.ROOT ? null : measure(tree, inode)));
     }
 
     boolean isSettled() {
-        return requested.isEmpty() && inBackground.isEmpty();
+        return requested.isEmpty() && inTrash.isEmpty() && inBackground.isEmpty();
     }
 
     /** The directories that pay for what the current command has added. */
     List<Long> payers(LongFunction<Sum> sums) {
-        return requested.isEmpty() ? List.of() : Payers.of(tree, sums, directory);
+        return requested.isEmpty() && inTrash.isEmpty() ? List.of() : Payers.of(tree, sums, directory);
     }
 
     /**
@@ -223,11 +272,11 @@ public final class HiddenUsage implements TreeObserver {
         changed.addAll(requested.keySet());
         for (long inode : changed) {
             Change change = requested.get(inode);
-            Charge before = chargeOf(tree, inode);
+            Charge before = read(tree, CHARGE, inode);
             if (before.payers().isEmpty() && (change == null || payers.isEmpty())) {
                 continue;
             }
-            Usage now = measure(inode);
+            Usage now = measure(tree, inode);
             Usage more =
                     change == null ? Usage.NONE : now.minus(Objects.requireNonNullElse(change.before, before.usage()));
             List<Long> next = nextPayers(before, more, payers);
@@ -236,8 +285,17 @@ public final class HiddenUsage implements TreeObserver {
                 new Charge(next, change.refusable(more, !payers.isEmpty())).addTo(growth);
             }
         }
+        inTrash.forEach((deleted, bytes) -> {
+            Charge before = read(tree, TRASHED, deleted);
+            // What was there at the delete isn't charged, and so makes no room.
+            Usage more = Usage.NONE.plusBytes(Math.max(bytes, -before.usage().bytes()));
+            List<Long> next = nextPayers(before, more, payers);
+            replace(TRASHED, deleted, before, new Charge(next, before.usage().plus(more)), totals);
+            new Charge(next, more).addTo(growth);
+        });
         inBackground.clear();
         requested.clear();
+        inTrash.clear();
         addToTotals(totals);
         return growth;
     }
@@ -259,10 +317,10 @@ public final class HiddenUsage implements TreeObserver {
                 write(TOTAL, payer, new Charge(List.of(payer), of(tree, payer).plus(more))));
     }
 
-    private Usage measure(long number) {
+    private static Usage measure(TreeView tree, long number) {
         Inode inode = tree.find(number);
         Usage nameless = inode != null && inode.nlink() == 0 ? Usage.of(inode.type(), inode.size()) : Usage.NONE;
-        byte[] xattrs = rows.get(new TreeKey.Xattrs(number));
+        byte[] xattrs = tree.view().get(new TreeKey.Xattrs(number));
         return nameless.plusBytes(
                 xattrs == null ? 0 : Math.max(0, RowFormat.payload(xattrs).rest().length - FREE_BYTES));
     }

@@ -1,5 +1,6 @@
 package io.metroon.namespace.usage;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.Reply;
@@ -235,20 +236,24 @@ public record Standings(TreeView tree) {
         keys.forEach(key -> requireWithin(key, sum(key).plus(growth), growth));
     }
 
-    /** By how many bytes an open file can grow at least. 0 if there are too many directories above its names to tell. */
-    public long room(Inode file) {
+    /**
+     * By how many bytes an open file can grow at least. 0 if there are too many directories above its names to tell.
+     *
+     * @param place to which its handle leads
+     * @param level the feature level in force
+     */
+    public long room(LookupResult place, Inode file, int level) {
         if (!tree.view().contains(new UsageKey.Quotas())) {
             return Long.MAX_VALUE;
         }
         long room = Math.min(
                 sum(new UsageKey.OfOwner(false, file.owner())).room(tree.overlay()),
                 sum(new UsageKey.OfOwner(true, file.group())).room(tree.overlay()));
-        if (file.nlink() == 0) {
-            for (long payer : HiddenUsage.chargeOf(tree, file.number()).payers()) {
+        if (Feature.HIDDEN_USAGE.isIn(level) && !place.hasPath()) {
+            room = Math.min(room, HiddenUsage.room(tree, place, file, payer -> {
                 RowKey key = new UsageKey.OfDirectory(payer);
-                room = Math.min(room, withHidden(key, sum(key)).room(tree.overlay()));
-            }
-            return room;
+                return withHidden(key, sum(key)).room(tree.overlay());
+            }));
         }
         int rows = 0;
         for (LookupResult name : new FileNames(tree.view()).of(FilePath.ROOT, file.number())) {

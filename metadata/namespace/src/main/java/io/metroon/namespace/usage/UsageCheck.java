@@ -148,7 +148,7 @@ public final class UsageCheck implements SnapshotReader.RowCheck {
 
     private void addHidden(Row row) {
         HiddenUsage.Charge charge = HiddenUsage.Charge.decode(row.value());
-        hidden += (row.key()[0] == HiddenUsage.CHARGE ? 1 : -1)
+        hidden += (row.key()[0] == HiddenUsage.TOTAL ? -1 : 1)
                 * charge.payers().stream().mapToLong(this::ofDirectory).sum()
                 * weight(charge.usage());
     }

@@ -341,6 +341,66 @@ class TenantsTest {
         exceeds(made, truncate(file, QUOTA + 1));
     }
 
+    /** Opens a file of 100 bytes, whose directory then goes to the trash. */
+    private FilePath openInTrash(Caller tenant) {
+        must(ROOT, directory("/v/a/d"));
+        must(ROOT, directory("/v/a/d/e"));
+        FilePath file = open(tenant, "/v/a/d/e/f", 100);
+        must(ROOT, deleteAll("/v/a/d"));
+        return file;
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {13, 14})
+    void growthInTheTrash_fillsTheQuota_fromLevel14On(int level) {
+        tester = cluster(level);
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath file = openInTrash(tenant);
+        assertThat(room(tenant, file)).isEqualTo(level == 13 ? Long.MAX_VALUE : QUOTA);
+        assertThat(may(tenant, truncate(file, 100 + QUOTA + 1))).isEqualTo(level == 13);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undeleted", "freed", "shrunk"})
+    void growthInTheTrash_isChargedUntilItIs(String end) throws IOException {
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath file = openInTrash(tenant);
+        must(tenant, truncate(file, QUOTA));
+        assertThat(room(tenant, file)).isEqualTo(100);
+        exceeds(tenant, content("/v/a/g", "x".repeat(101)));
+        tester.load(tester.snapshot());
+
+        switch (end) {
+            case "undeleted" -> must(ROOT, Tester.undelete("/v/a/d", "/v/a/d"));
+            case "freed" -> must(ROOT, emptyTrash());
+            default -> must(tenant, truncate(file, 0));
+        }
+        tester.reclaim();
+        assertThat(tester.bytesIn(Table.HIDDEN_USAGE)).isZero();
+    }
+
+    @Test
+    void aNamelessFileThatWasNeverCharged_hasTheRoomThatItsSizeLeaves() {
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath file = openInTrash(tenant);
+        must(ROOT, emptyTrash());
+        tester.reclaim();
+        assertThat(room(tenant, file)).isEqualTo(QUOTA - 100);
+        exceeds(tenant, truncate(file, QUOTA + 1));
+        must(tenant, truncate(file, QUOTA));
+    }
+
+    @Test
+    void aFurtherNameInTheTrash_costsNothing() {
+        Caller tenant = token(ROOT, "/v/a");
+        FilePath file = open(tenant, "/v/a/f", 0);
+        must(ROOT, directory("/v/a/d"));
+        must(ROOT, Tester.hardLink("/v/a/f", "/v/a/d/f"));
+        must(ROOT, deleteAll("/v/a/d"));
+        must(tenant, truncate(file, QUOTA));
+        assertThat(tester.bytesIn(Table.HIDDEN_USAGE)).isZero();
+    }
+
     static LongStream seeds() {
         return Seeds.of("tenants", Effort.of(2, 50));
     }
