@@ -206,6 +206,19 @@ class SessionTest {
         assertThat(old.apply(file("/b"), numbered(early, 0, 3)).replayed()).isTrue();
     }
 
+    /** So the row of a lane never makes the search for an ordinary key needless. */
+    @Test
+    void aRequestOfTheFirstLevel_isReplayed_althoughADelayedOneHasBegunItsLane() {
+        Tester old = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, FeatureLevel.FIRST);
+        String early = session(old, "A");
+        old.apply(file("/second"), numbered(early, 0, 2));
+        old.must(new Command.RaiseLevel(FeatureLevel.NEWEST), delete("/second"));
+        old.apply(file("/first"), numbered(early, 0, 1));
+
+        assertThat(old.apply(file("/second"), numbered(early, 0, 2)).replayed()).isTrue();
+        assertThat(old.exists("/second")).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
