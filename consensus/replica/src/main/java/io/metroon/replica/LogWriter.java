@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -41,11 +42,13 @@ final class LogWriter {
     private final Consumer<IOException> onBroken;
     private final Deque<Effect.Append> queue = new ArrayDeque<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicLong jumpTo = new AtomicLong();
     private volatile long chosenUpTo;
     private volatile boolean diskFull;
     private volatile int segments;
     private volatile long latencyNanos;
     private long nextSliceNanos;
+    private long jumpedTo;
     private long queuedLsn;
     private long syncedLsn;
     private @Nullable Batch unfinished;
@@ -154,9 +157,24 @@ final class LogWriter {
         return more;
     }
 
-    private Batch nextBatch() {
-        // Read this first: chosen entries were appended before, so they are in the queue or already written.
+    /** The chosen mark to write. A task that was scheduled before a jump may see a mark from after it, so it jumps first. */
+    private long chosenMark() throws IOException {
         long chosen = chosenUpTo;
+        jumpIfAsked();
+        return chosen;
+    }
+
+    private void jumpIfAsked() throws IOException {
+        long slot = jumpTo.get();
+        if (slot > jumpedTo) {
+            log.jump(slot);
+            jumpedTo = slot;
+        }
+    }
+
+    private Batch nextBatch() throws IOException {
+        // Read this first: chosen entries were appended before, so they are in the queue or already written.
+        long chosen = chosenMark();
         List<LogRecord> records = new ArrayList<>();
         long lastLsn = 0;
         synchronized (queue) {
@@ -206,8 +224,11 @@ final class LogWriter {
 
     private void mark() {
         try {
-            long chosen = chosenUpTo;
-            if (!broken && !ended && !diskFull && unfinished == null && isQueueEmpty()) {
+            if (broken || ended) {
+                return;
+            }
+            long chosen = chosenMark();
+            if (!diskFull && unfinished == null && isQueueEmpty()) {
                 log.mark(chosen);
             }
         } catch (NoSpaceException e) {
@@ -249,7 +270,8 @@ final class LogWriter {
 
     /** A snapshot from a peer was installed. Call it before the core is informed. */
     void jump(long toSlot) {
-        whenUsable(() -> log.jump(toSlot));
+        jumpTo.accumulateAndGet(toSlot, Math::max);
+        whenUsable(this::jumpIfAsked);
     }
 
     private interface LogWork {

@@ -9,6 +9,9 @@ import io.metroon.consensus.Entry;
 import io.metroon.consensus.EntryKind;
 import io.metroon.consensus.LogRecord;
 import io.metroon.replica.disk.SerialExecutor;
+import io.metroon.replica.log.Meta;
+import io.metroon.replica.log.MetaFile;
+import io.metroon.replica.log.RecoveredLog;
 import io.metroon.replica.log.WriteAheadLog;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -30,13 +33,15 @@ class LogWriterTest {
     private final List<IOException> failures = new ArrayList<>();
     private final Queue<Runnable> logLane = new ArrayDeque<>();
     private Runnable duringSync = () -> {};
+    private LiveCluster cluster;
+    private WriteAheadLog log;
     private LogWriter writer;
     private long lsn;
 
     @BeforeEach
     void open(Vertx vertx, @TempDir Path root) throws IOException {
-        LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000));
-        WriteAheadLog log = ReplicaRecovery.run(cluster.disk(1), cluster.settings, new Ledger(), Observer.NONE)
+        cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000));
+        log = ReplicaRecovery.run(cluster.faults(1), cluster.settings, new Ledger(), Observer.NONE)
                 .log()
                 .log();
         lsn = log.lastLsn();
@@ -116,5 +121,23 @@ class LogWriterTest {
         runLogLane();
 
         assertThat(read).extracting(Entry::hash).containsExactly(chosen.hash());
+    }
+
+    @Test
+    void aWriteThatWasScheduledBeforeAJump_marksNoSkippedVoteAsChosen() throws IOException {
+        Entry outvoted = Entry.of(1, new Ballot(1, 1), EntryKind.COMMAND, 0, new byte[] {1});
+        writer.append(new Effect.Append(List.of(new LogRecord.Accepted(1, outvoted)), ++lsn));
+        writer.flush(0);
+        writer.jump(5);
+        writer.flush(5);
+        runLogLane();
+
+        // As after a crash: a close would write another mark.
+        Meta meta = MetaFile.load(cluster.disk(1)).meta();
+        RecoveredLog found = WriteAheadLog.open(cluster.disk(1), "log", cluster.settings.log(), meta, 5);
+        found.log().close();
+
+        assertThat(found.writtenMark()).isEqualTo(5);
+        assertThat(found.chosenAbove()).isEqualTo(5);
     }
 }
