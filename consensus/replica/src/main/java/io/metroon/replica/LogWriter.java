@@ -45,6 +45,7 @@ final class LogWriter {
     private final AtomicLong jumpTo = new AtomicLong();
     private volatile long chosenUpTo;
     private volatile boolean diskFull;
+    private volatile boolean spareLacksSpace;
     private volatile int segments;
     private volatile long latencyNanos;
     private long nextSliceNanos;
@@ -106,14 +107,16 @@ final class LogWriter {
         }
     }
 
-    /** Writes a mark if the log is idle, and retries a write for which the disk was full; on the loop. */
+    /** Writes a mark if the log is idle, and retries a write or a spare segment for which the disk was full; on the loop. */
     void tick() {
         // A slow sync is no idle time: the mark behind it would delay the next request by as much.
         idleTicks = syncedLsn < queuedLsn ? 0 : idleTicks + 1;
-        if (diskFull && ++fullTicks % FULL_RETRY_TICKS == 0) {
+        if ((diskFull || spareLacksSpace) && ++fullTicks % FULL_RETRY_TICKS == 0) {
             diskFull = false;
+            spareLacksSpace = false;
             schedule();
-        } else if (idleTicks == IDLE_TICKS) {
+        }
+        if (idleTicks == IDLE_TICKS) {
             environment.logLane().execute(this::mark);
         }
     }
@@ -148,10 +151,17 @@ final class LogWriter {
     /** Returns whether to go on at once. On a slow disk the spare gets a tenth of the time, besides what appends fill. */
     private boolean prepareSpare() throws IOException {
         long from = environment.clock().monotonicNanos();
-        if (from - nextSliceNanos < 0 && !log.isNearlyOutOfSpace()) {
+        if (spareLacksSpace || (from - nextSliceNanos < 0 && !log.isNearlyOutOfSpace())) {
             return false;
         }
-        boolean more = log.prepareSpare();
+        boolean more;
+        try {
+            more = log.prepareSpare();
+        } catch (NoSpaceException e) {
+            // Only the spare waits: the rest of the current segment needs no space.
+            spareLacksSpace = true;
+            return false;
+        }
         long nanos = environment.clock().monotonicNanos() - from;
         nextSliceNanos = nanos < SLOW_SLICE_NANOS ? from : from + (1 + SLICE_PAUSE_FACTOR) * nanos;
         return more;

@@ -142,20 +142,23 @@ class DiskFaultTest {
         try (LiveCluster cluster = started(vertx, root, 1, 1_000_000)) {
             LiveCluster.Live node = cluster.node(1);
             cluster.faults(1).leave(0);
-            String command = "x".repeat(100_000);
-            await().atMost(SETTLE).until(() -> {
-                CompletableFuture<Committed<Long>> asked =
-                        node.replica.propose(command.getBytes(StandardCharsets.UTF_8), SpaceEffect.SHRINKS, TIMEOUT);
-                asked.exceptionally(failure -> null).join();
-                return node.replica.status().room() == DiskSpace.FULL;
-            });
+            // More than a segment holds. Each is refused, or waits for the log.
+            List<CompletableFuture<Boolean>> taken = IntStream.range(0, 12)
+                    .mapToObj(i -> node.replica
+                            .propose(
+                                    "x".repeat(100_000).getBytes(StandardCharsets.UTF_8),
+                                    SpaceEffect.SHRINKS,
+                                    SETTLE.multipliedBy(3))
+                            .handle((committed, failure) -> failure == null))
+                    .toList();
+            await().atMost(SETTLE).until(() -> node.replica.status().room() == DiskSpace.FULL);
             assertThat(refusal(node, "less", SpaceEffect.SHRINKS)).isEqualTo(ReplicaException.Kind.NO_SPACE);
-            int before = node.machine.commands().size();
 
             cluster.faults(1).leave(Long.MAX_VALUE);
             await().atMost(SETTLE).until(() -> node.replica.status().room() == DiskSpace.AMPLE);
+            int large = (int) taken.stream().filter(CompletableFuture::join).count();
             propose(node, "more", SpaceEffect.GROWS).join();
-            assertThat(node.machine.commands()).hasSize(before + 1);
+            assertThat(node.machine.commands()).hasSize(1 + large + 1);
             assertThat(node.stopped).isEmpty();
         }
     }

@@ -140,4 +140,32 @@ class LogWriterTest {
         assertThat(found.writtenMark()).isEqualTo(5);
         assertThat(found.chosenAbove()).isEqualTo(5);
     }
+
+    /** Writes about a tenth of a segment. */
+    private void writeLarge(long slot) {
+        Entry entry = Entry.of(slot, new Ballot(1, 1), EntryKind.COMMAND, 0, new byte[105_000]);
+        writer.append(new Effect.Append(List.of(new LogRecord.Chosen(1, entry)), ++lsn));
+        writer.flush(slot);
+        runLogLane();
+    }
+
+    @Test
+    void withoutSpaceForTheSpare_theLogGoesOnUntilItsSegmentIsNearlyUsed_andRecoversWithoutAWrite() throws IOException {
+        cluster.faults(1).leave(0);
+        for (int slot = 1; slot <= 9; slot++) {
+            assertThat(writer.isOutOfSpace()).as("before slot %d", slot).isFalse();
+            writeLarge(slot);
+            assertThat(log.durableLsn()).isEqualTo(lsn);
+        }
+        assertThat(writer.isOutOfSpace()).isTrue();
+
+        cluster.faults(1).leave(Long.MAX_VALUE);
+        for (int tick = 0; tick < 100; tick++) {
+            writer.tick();
+        }
+        runLogLane();
+
+        assertThat(writer.isOutOfSpace()).isFalse();
+        assertThat(failures).isEmpty();
+    }
 }
