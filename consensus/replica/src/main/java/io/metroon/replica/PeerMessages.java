@@ -26,7 +26,7 @@ final class PeerMessages {
         this.self = loop.meta().identity();
         this.network = network;
         this.observer = observer;
-        this.gate = new SendGate(loop.durableLsn(), this::release);
+        this.gate = new SendGate(self.node(), loop.durableLsn(), this::release);
     }
 
     /** Starts receiving; frames arrive on any thread. */
