@@ -247,11 +247,12 @@ final class Snapshots<R> {
         long oldest =
                 Math.max(slots.stream().skip(KEPT - 1).findFirst().orElse(0L), newestKept >= keptFrom ? keptFrom : 0);
         if (oldest > 0) {
-            applier.retain(slot -> slot >= oldest);
             long cut = Math.min(oldest, neededAfter());
             logBeginsAfter.accumulateAndGet(cut, Math::max);
             log.release(cut);
             loop.post(() -> loop.step(new Input.Compacted(cut)));
+            // Last, since it needs a little space, which on a full disk only the log can give.
+            applier.retain(slot -> slot >= oldest);
         }
     }
 

@@ -4,21 +4,30 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.replica.disk.NoSpaceException;
 import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.health.SpaceEffect;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -159,6 +168,82 @@ class DiskFaultTest {
             int large = (int) taken.stream().filter(CompletableFuture::join).count();
             propose(node, "more", SpaceEffect.GROWS).join();
             assertThat(node.machine.commands()).hasSize(1 + large + 1);
+            assertThat(node.stopped).isEmpty();
+        }
+    }
+
+    /** States of which none can be deleted, since that needs space for a new list of them. */
+    private static final class UndeletableStates implements KeptStates {
+        private final List<Kept> newestFirst = new CopyOnWriteArrayList<>();
+        private Supplier<byte[]> notes = () -> new byte[0];
+
+        private record State(long slot, Supplier<byte[]> noted) implements Kept {
+            @Override
+            public byte[] note() {
+                return noted.get();
+            }
+
+            @Override
+            public void writeTo(OutputStream out) {}
+
+            @Override
+            public void close() {}
+        }
+
+        @Override
+        public byte[] note() {
+            return new byte[0];
+        }
+
+        @Override
+        public void noteWith(Supplier<byte[]> source) {
+            notes = source;
+        }
+
+        @Override
+        public CompletableFuture<Void> keep() {
+            byte[] note = notes.get();
+            try {
+                newestFirst.add(0, new State(StateNote.decode(note).slot(), () -> note));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+            return CompletableFuture.completedFuture(null);
+        }
+
+        @Override
+        public List<Kept> kept() {
+            return List.copyOf(newestFirst);
+        }
+
+        @Override
+        public void retain(LongPredicate slots) {
+            if (!newestFirst.stream().mapToLong(Kept::slot).allMatch(slots)) {
+                throw new UncheckedIOException(new NoSpaceException("no space left for the manifest"));
+            }
+        }
+
+        @Override
+        public void restore(Kept state) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Received receive(byte[] note, InputStream state) {
+            throw new UnsupportedOperationException();
+        }
+    }
+
+    @Test
+    void withoutSpaceToDeleteOldStates_theLogIsCutAllTheSame(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(5))) {
+            LiveCluster.Live node = cluster.start(1, new Ledger(Optional.of(new UndeletableStates())));
+
+            for (int i = 0; i < 30; i++) {
+                propose(node, "x".repeat(100_000), SpaceEffect.SHRINKS).join();
+            }
+
+            await().atMost(SETTLE).until(() -> cluster.isLogCut(1));
             assertThat(node.stopped).isEmpty();
         }
     }

@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** A state machine that stores all commands in order; its reply is their number. */
 final class Ledger implements StateMachine<Long> {
@@ -17,7 +18,21 @@ final class Ledger implements StateMachine<Long> {
     static final byte POISON = 0;
 
     private final List<String> commands = new ArrayList<>();
+    private final Optional<KeptStates> states;
     private long slot;
+
+    Ledger() {
+        this(Optional.empty());
+    }
+
+    Ledger(Optional<KeptStates> states) {
+        this.states = states;
+    }
+
+    @Override
+    public Optional<KeptStates> keeps() {
+        return states;
+    }
 
     synchronized List<String> commands() {
         return List.copyOf(commands);

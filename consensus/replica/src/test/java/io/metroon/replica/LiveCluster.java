@@ -170,7 +170,7 @@ final class LiveCluster implements AutoCloseable {
 
     /** A running node. */
     final class Live {
-        final Ledger machine = new Ledger();
+        final Ledger machine;
         final Replica<Long> replica;
         private final TcpPeerNetwork network;
         private final PeerPositions positions;
@@ -185,7 +185,8 @@ final class LiveCluster implements AutoCloseable {
         /** The slot up to which its state was rebuilt; 0 if it wasn't. */
         final AtomicLong rebuilt = new AtomicLong();
 
-        Live(int node) throws IOException {
+        Live(int node, Ledger machine) throws IOException {
+            this.machine = machine;
             FaultyDisk disk = faults(node);
             Meta meta = MetaFile.load(disk).meta();
             positions = PeerPositions.load(disk(node));
@@ -261,8 +262,12 @@ final class LiveCluster implements AutoCloseable {
     }
 
     Live start(int node) {
+        return start(node, new Ledger());
+    }
+
+    Live start(int node, Ledger machine) {
         try {
-            Live live = new Live(node);
+            Live live = new Live(node, machine);
             nodes.put(node, live);
             return live;
         } catch (IOException e) {
