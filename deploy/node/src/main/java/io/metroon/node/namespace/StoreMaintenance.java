@@ -277,7 +277,12 @@ public final class StoreMaintenance implements AutoCloseable {
 
     /** Alarms for the operator, a sentence each. */
     public List<String> alarms() {
-        return Stream.of(damage, failure).filter(alarm -> !alarm.isEmpty()).toList();
+        String shortage = store.shortage();
+        String waiting =
+                shortage.isEmpty() ? "" : "the store can't write a file, and writes will wait for it: " + shortage;
+        return Stream.of(damage, failure, waiting)
+                .filter(alarm -> !alarm.isEmpty())
+                .toList();
     }
 
     /** Ends the thread. It is not interrupted, which would close the file that it writes. */

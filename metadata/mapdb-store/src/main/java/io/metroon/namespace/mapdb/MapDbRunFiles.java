@@ -257,8 +257,10 @@ public final class MapDbRunFiles implements RunFiles {
     }
 
     @Override
-    public boolean isFull(IOException failure) {
-        return isFull.test(failure);
+    public boolean isShortage(IOException failure) {
+        // Java drops the error number. The message of EMFILE also begins that of ENFILE, and nodes run with English
+        // messages.
+        return isFull.test(failure) || String.valueOf(failure.getMessage()).contains("Too many open files");
     }
 
     @Override

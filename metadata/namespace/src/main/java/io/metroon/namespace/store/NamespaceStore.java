@@ -247,6 +247,11 @@ public final class NamespaceStore implements View, AutoCloseable {
         }
     }
 
+    /** Why a file for the rows in memory has failed and is being tried again; empty if none has. On any thread. */
+    public String shortage() {
+        return runs.shortage();
+    }
+
     /** Ends a log entry: its changes become visible with the returned state. */
     public NamespaceState publish(StateHeader at) {
         head = at;

@@ -49,8 +49,8 @@ public interface RunFiles extends AutoCloseable {
     /** Deletes a file that was written and is not going to be committed. */
     default void discard(SortedRows file) throws IOException {}
 
-    /** Whether a {@link #commit} failed only because the disk is full, and may be tried again. */
-    default boolean isFull(IOException failure) {
+    /** Whether a {@link #write} or {@link #commit} failed only for lack of space or of file descriptors, and may be tried again. */
+    default boolean isShortage(IOException failure) {
         return false;
     }
 

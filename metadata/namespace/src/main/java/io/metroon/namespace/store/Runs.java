@@ -35,7 +35,7 @@ final class Runs {
      */
     private static final int RATIO = 3;
 
-    private static final long FULL_RETRY_NANOS = 100_000_000;
+    private static final long RETRY_NANOS = 100_000_000;
 
     private static final CompletableFuture<Void> NOTHING = CompletableFuture.completedFuture(null);
 
@@ -44,6 +44,7 @@ final class Runs {
     private volatile List<Run> newestFirst;
     private volatile boolean closing;
     private volatile @Nullable RuntimeException failure;
+    private volatile String shortage = "";
     private RunFiles.Saved saved;
     private CompletableFuture<Void> written = NOTHING;
     private int generation;
@@ -99,19 +100,36 @@ final class Runs {
 
     private void write(SortedRows changed, StateHeader at, byte[] note, boolean keep, int expected) {
         unchecked(() -> {
-            List<Run> run = writeRun(changed.scan(START), cuts(List.of(changed)), Long.MAX_VALUE, () -> !closing);
+            List<byte[]> cuts = cuts(List.of(changed));
+            List<Run> run = new ArrayList<>();
+            patiently(() -> run.addAll(writeRun(changed.scan(START), cuts, Long.MAX_VALUE, () -> !closing)));
+            patiently(() -> save(run, at, note, keep, expected));
+        });
+    }
+
+    /** Repeats work while it fails for a shortage. Later states build on these rows, so giving up would stop the node. */
+    private void patiently(FileWork work) throws IOException {
+        try {
             while (true) {
                 try {
-                    save(run, at, note, keep, expected);
+                    work.run();
                     return;
                 } catch (IOException e) {
-                    if (closing || !files.isFull(e)) {
+                    if (closing || !files.isShortage(e)) {
                         throw e;
                     }
-                    LockSupport.parkNanos(FULL_RETRY_NANOS);
+                    shortage = String.valueOf(e.getMessage());
+                    LockSupport.parkNanos(RETRY_NANOS);
                 }
             }
-        });
+        } finally {
+            shortage = "";
+        }
+    }
+
+    /** See {@link NamespaceStore#shortage}. */
+    String shortage() {
+        return shortage;
     }
 
     /** Returns one run, or none if there are no rows. */
