@@ -44,6 +44,15 @@ final class Greeting {
         config = epoch;
     }
 
+    /** Whether a node sends this one a health report every second or two: members do so to each other, and to nobody else. */
+    boolean expectsReports(int node) {
+        EpochConfig epoch = config;
+        return epoch.member(node).isPresent()
+                && epoch.member(self.node())
+                        .filter(member -> member.store().equals(self.store()))
+                        .isPresent();
+    }
+
     /** The first hello of the caller, and the answer to a peer that is accepted. */
     Hello welcome(int to) {
         PeerNetwork.Receiver speaker = replica;

@@ -5,6 +5,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.net.NetSocket;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +31,7 @@ final class PeerAcceptor {
     private final IntConsumer onCall;
     private final Set<String> complaints = new HashSet<>();
     private final Set<Incoming> unidentified = new LinkedHashSet<>();
+    private final Set<Incoming> identified = new HashSet<>();
 
     /** {@code onCall} is called with every peer that is accepted. */
     PeerAcceptor(
@@ -59,6 +62,30 @@ final class PeerAcceptor {
         socket.handler(arrived -> incoming.afterRead(incoming.frames.take(arrived)));
         socket.exceptionHandler(failure -> LOG.debug("connection from a peer: {}", failure.getMessage()));
         socket.closeHandler(ignored -> incoming.closed());
+    }
+
+    /**
+     * Closes the connections of members that have been silent for too long. Nothing is written to them, so TCP would never end them.
+     *
+     * @return the nodes from which a byte has arrived since the last call
+     */
+    Set<Integer> checkSilence() {
+        Set<Integer> heard = new HashSet<>();
+        for (Incoming incoming : List.copyOf(identified)) {
+            int node = Objects.requireNonNull(incoming.peer).sender().node();
+            if (incoming.heard) {
+                heard.add(node);
+            }
+            incoming.silentChecks = incoming.heard || !greeting.expectsReports(node) ? 0 : incoming.silentChecks + 1;
+            incoming.heard = false;
+            if (incoming.silentChecks >= TcpPeerNetwork.SILENT_CHECKS) {
+                // Not reported as down: the peer may have a newer connection. If not, the link to it reports the
+                // silence.
+                identified.remove(incoming);
+                PeerLink.abort(incoming.socket);
+            }
+        }
+        return heard;
     }
 
     /** A connection that ended before TLS was established. */
@@ -95,6 +122,8 @@ final class PeerAcceptor {
         private boolean proven = greeting.secret().isNone();
         private @Nullable Hello peer;
         private boolean refused;
+        private boolean heard;
+        private int silentChecks;
         private boolean timesFrame;
         private long frameBeganNanos;
         private long reportedNanos;
@@ -105,6 +134,7 @@ final class PeerAcceptor {
         }
 
         void afterRead(boolean wellFormed) {
+            heard = true;
             if (wellFormed) {
                 reportSlowFrame();
             } else {
@@ -184,6 +214,7 @@ final class PeerAcceptor {
             } else {
                 peer = hello;
                 endIdentification();
+                identified.add(this);
                 frames.trust();
                 LinkReader.takeOver(socket, arrived -> afterRead(frames.take(arrived)));
                 PeerLink.write(socket, PeerCodec.encodeHello(greeting.welcome(caller)));
@@ -215,7 +246,7 @@ final class PeerAcceptor {
 
         void closed() {
             endIdentification();
-            if (peer != null) {
+            if (identified.remove(this) && peer != null) {
                 receiver.onPeerDown(peer.sender().node());
             }
         }

@@ -1,8 +1,10 @@
 package io.metroon.replica.transport;
 
 import io.metroon.consensus.epoch.Member;
+import io.netty.channel.ChannelFuture;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
@@ -13,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The outgoing connection to one peer. When it breaks, it is made again after 10 ms at first and 1 s at most, or as soon as the peer
- * connects to this node. {@link #send} and {@link #drain} may be called on any thread, everything else on the link's context.
+ * connects to this node. A silent peer counts as a break. {@link #send} and {@link #drain} may be called on any thread, everything else on the link's context.
  *
  * <p>Frames wait in a queue bounded in bytes; a full queue drops new ones. A {@link LinkWriter} sends them. Frames for a
  * peer that is not connected are dropped, since they would be outdated later.
@@ -41,6 +43,10 @@ final class PeerLink {
     private long heardLsn = PeerPositions.UNKNOWN;
 
     private boolean welcome;
+    /** Checks for silence since the welcome, and those in a row that found it. */
+    private long checks;
+
+    private int silentChecks;
     private boolean closed;
     private long backoffMillis = BACKOFF_MILLIS_MIN;
     private long retry = -1;
@@ -190,6 +196,8 @@ final class PeerLink {
                 return;
             }
             welcome = true;
+            checks = 0;
+            silentChecks = 0;
             writer = new LinkWriter(connected, queue, counters);
             backoffMillis = BACKOFF_MILLIS_MIN;
             lastComplaint = "";
@@ -238,11 +246,42 @@ final class PeerLink {
         retry = vertx.setTimer(delay, ignored -> connect());
     }
 
-    /** The peer connected to this node, so it is up: connects without waiting longer. */
+    /**
+     * The peer connected to this node, so it is up: connects without waiting longer. If this side is connected, the peer has restarted or
+     * hears nothing on that connection, so it is replaced. A young one stays, or each side would answer the other's call with another.
+     */
     void peerCalled() {
+        NetSocket current = socket;
         if (vertx.cancelTimer(retry)) {
             connect();
+        } else if (current != null && welcome && checks >= TcpPeerNetwork.SILENT_CHECKS) {
+            abort(current);
         }
+    }
+
+    /**
+     * Replaces the connection if the peer has been silent for too long.
+     *
+     * @param alive whether it was heard since the last check, or had nothing to send
+     */
+    void checkSilence(boolean alive) {
+        NetSocket current = socket;
+        if (current == null || !welcome) {
+            return;
+        }
+        // The first check may follow the welcome at once.
+        silentChecks = ++checks == 1 || alive ? 0 : silentChecks + 1;
+        if (silentChecks >= TcpPeerNetwork.SILENT_CHECKS) {
+            complain(name() + " has sent nothing for "
+                    + TcpPeerNetwork.SILENT_CHECKS * TcpPeerNetwork.ROUND_MILLIS / 1_000 + " s");
+            abort(current);
+        }
+    }
+
+    /** Closes a connection at once. {@link NetSocket#close} waits for unsent bytes, which a dead connection never takes. */
+    static void abort(NetSocket socket) {
+        ChannelFuture unused =
+                ((NetSocketInternal) socket).channelHandlerContext().close();
     }
 
     private void dropQueue() {

@@ -18,6 +18,7 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,7 +29,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TcpPeerNetwork implements PeerNetwork {
     private static final int CONNECT_MILLIS_MAX = 2_000;
-    static final long SAVE_MILLIS = 5_000;
+
+    /** Between two saves of the positions, and two checks for silence. They share a timer, since each one wakes a node at rest. */
+    static final long ROUND_MILLIS = 5_000;
+
+    /** Checks in a row without a byte of a member, after which its connections count as dead. */
+    static final int SILENT_CHECKS = 2;
 
     /** So many bytes are sent without waiting for the end of the turn. */
     private static final int UNFLUSHED_BYTES_MAX = 256 << 10;
@@ -47,7 +53,8 @@ public final class TcpPeerNetwork implements PeerNetwork {
     private volatile Map<Integer, PeerLink> links = Map.of();
     private Map<Integer, Member> reached = Map.of();
     private @Nullable Receiver receiver;
-    private long saving = -1;
+    private @Nullable PeerAcceptor acceptor;
+    private long round = -1;
     private Future<Void> saved = Future.succeededFuture();
     /** Bytes sent since the last flush; on the loop lane. */
     private long unflushedBytes;
@@ -139,9 +146,10 @@ public final class TcpPeerNetwork implements PeerNetwork {
         context.runOnContext(ignored -> listening
                 .future()
                 .compose(receiver -> {
-                    PeerAcceptor acceptor = new PeerAcceptor(vertx, greeting, counters, receiver, this::called);
-                    return server.exceptionHandler(acceptor::handshakeFailed)
-                            .connectHandler(acceptor::accept)
+                    PeerAcceptor incoming = new PeerAcceptor(vertx, greeting, counters, receiver, this::called);
+                    acceptor = incoming;
+                    return server.exceptionHandler(incoming::handshakeFailed)
+                            .connectHandler(incoming::accept)
                             .listen(own.port(), own.host())
                             .map(receiver);
                 })
@@ -159,13 +167,20 @@ public final class TcpPeerNetwork implements PeerNetwork {
 
     private void connect(Receiver listener) {
         receiver = listener;
-        saving = vertx.setPeriodic(SAVE_MILLIS, ignored -> {
+        nextRound();
+        relink();
+    }
+
+    /** Not a periodic timer: after a pause of this process that would catch up, and the pause would count as silence of the peers. */
+    private void nextRound() {
+        round = vertx.setTimer(ROUND_MILLIS, ignored -> {
+            nextRound();
+            checkSilence();
             // Otherwise a disk that hangs would take one worker after the other.
             if (saved.isComplete()) {
                 saved = savePositions();
             }
         });
-        relink();
     }
 
     private Future<Void> savePositions() {
@@ -219,6 +234,15 @@ public final class TcpPeerNetwork implements PeerNetwork {
         now.values().stream().filter(link -> !before.containsValue(link)).forEach(PeerLink::connect);
     }
 
+    /** Gives up the connections with members that have stopped reporting. TCP would take minutes to find them dead; on the context. */
+    void checkSilence() {
+        PeerAcceptor incoming = acceptor;
+        if (incoming != null) {
+            Set<Integer> heard = incoming.checkSilence();
+            links.forEach((node, link) -> link.checkSilence(heard.contains(node) || !greeting.expectsReports(node)));
+        }
+    }
+
     private void called(int node) {
         PeerLink link = links.get(node);
         if (link != null) {
@@ -268,7 +292,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
         Promise<Void> closed = Promise.promise();
         context.runOnContext(ignored -> {
             links.values().forEach(PeerLink::close);
-            vertx.cancelTimer(saving);
+            vertx.cancelTimer(round);
             Future.join(server.close(), client.close(), savePositions())
                     .<Void>mapEmpty()
                     .onComplete(closed);

@@ -204,7 +204,7 @@ class TcpPeerNetworkTest {
             // A save holds this monitor while it waits for the disk.
             synchronized (positions) {
                 String answer = network.start()
-                        .compose(started -> twoWorkers.timer(TcpPeerNetwork.SAVE_MILLIS * 11 / 5))
+                        .compose(started -> twoWorkers.timer(TcpPeerNetwork.ROUND_MILLIS * 11 / 5))
                         .compose(later -> twoWorkers.executeBlocking(() -> "free", false))
                         .await(40, TimeUnit.SECONDS);
 
