@@ -86,6 +86,16 @@ final class Applier<R> {
         return machine.report();
     }
 
+    /** See {@link StateMachine#foundWrong}. */
+    void foundWrong() {
+        machine.foundWrong();
+    }
+
+    /** See {@link StateMachine#rebuilt}. */
+    void rebuilt() {
+        machine.rebuilt();
+    }
+
     Hash128 runningHash() {
         return runningHash;
     }

@@ -36,6 +36,7 @@ final class NodeHealth<R> {
     private final ReplicaLoop<R> loop;
     private final Environment environment;
     private final Observer observer;
+    private final Applier<R> applier;
     private final HealthReports reports;
     private final StateComparison comparison;
     private final WaitingReason waitingReason;
@@ -67,7 +68,7 @@ final class NodeHealth<R> {
         this.loop = loop;
         this.environment = environment;
         this.observer = observer;
-        Applier<R> applier = recovered.applier();
+        applier = recovered.applier();
         int self = loop.meta().identity().node();
         reports = new HealthReports(self, applier::report);
         waitingReason = new WaitingReason(self, recovered.log().lostUpTo(), reports::isHeard, trouble);
@@ -309,6 +310,7 @@ final class NodeHealth<R> {
     private void differs(StateDifference difference) {
         observer.onStateDifference(difference);
         if (difference.ownIsWrong() && quarantined.isEmpty()) {
+            environment.applyLane().execute(applier::foundWrong);
             enter("the state of this node is wrong: " + difference);
             if (wasRebuilt) {
                 enter(quarantined + "; it was rebuilt from snapshot and log already: replace this node");

@@ -62,6 +62,12 @@ public interface StateMachine<R> {
         return 0;
     }
 
+    /** A majority has another state. Until {@link #rebuilt}, a restart must not continue with this one, however the process ends. */
+    default void foundWrong() {}
+
+    /** A wrong or damaged state was replaced, also on the disk. */
+    default void rebuilt() {}
+
     /**
      * A report for the other nodes. Called several times a second, on any lane.
      *

@@ -171,6 +171,7 @@ final class StateRebuilder<R> {
     void next() {
         if (applier.slot() >= committed) {
             active = false;
+            applier.rebuilt();
             listener.rebuilt();
             return;
         }

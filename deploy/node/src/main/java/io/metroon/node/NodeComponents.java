@@ -14,6 +14,8 @@ import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
+import io.metroon.namespace.store.RunFiles;
+import io.metroon.namespace.store.SavedState;
 import io.metroon.node.admin.AdminFacade;
 import io.metroon.node.admin.AuditFacade;
 import io.metroon.node.admin.ClusterAdmin;
@@ -42,6 +44,7 @@ import io.metroon.node.namespace.Housekeeping;
 import io.metroon.node.namespace.QueryThreads;
 import io.metroon.node.namespace.ReplicatedNamespace;
 import io.metroon.node.namespace.StoreMaintenance;
+import io.metroon.node.namespace.Suspicion;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
 import io.metroon.node.runtime.ThreadedEnvironment;
@@ -107,6 +110,7 @@ final class NodeComponents {
     private final NodeFailure onFailure;
     private final Disk disk;
     private final ExecutorService runs;
+    private final Suspicion suspicion;
     private final MapDbRunFiles files;
     private final NamespaceStore store;
     private final Namespace namespace;
@@ -161,6 +165,7 @@ final class NodeComponents {
                 keys.secret(),
                 PeerPositions.load(disk),
                 certificates == null ? null : certificates.betweenNodes());
+        suspicion = new Suspicion(disk);
         runs = Executors.newFixedThreadPool(RUN_THREADS, task -> {
             Thread thread = new Thread(task, "metroon-" + config.node() + "-runs");
             thread.setDaemon(true);
@@ -168,6 +173,10 @@ final class NodeComponents {
         });
         files = MapDbRunFiles.open(directory.store(), NoSpaceException::isCauseOf, this::damaged);
         files.hold();
+        if (suspicion.isWrong()) {
+            // As a clean stop does, which the node may not have had.
+            files.commit(new RunFiles.Saved(SavedState.EMPTY, files.saved().kept()));
+        }
         store = new NamespaceStore(files, runs, Runtime.getRuntime().maxMemory() / HEAP_TO_STORE_MEMORY);
 
         LOG.info(
@@ -183,7 +192,7 @@ final class NodeComponents {
             throw e;
         }
         readers = new QueryThreads(config.node(), READER_THREADS);
-        service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted);
+        service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted, suspicion);
         byte[] s3Secret = config.archive() == null ? new byte[0] : NodeS3.secret(config);
         content = new NodeContent(vertx, config, meta, namespace, service, service::clockMillis, keys, guard, s3Secret);
         archiver =
@@ -405,7 +414,10 @@ final class NodeComponents {
                 service,
                 metrics,
                 CoreFactory.ENGINES,
-                files::release);
+                () -> {
+                    files.release();
+                    suspicion.discarded();
+                });
         run(opened);
         StoreMaintenance upkeep = new StoreMaintenance(config.data(), files, store, opened);
         maintenance = upkeep;
@@ -537,7 +549,8 @@ final class NodeComponents {
         } else if (replica != null && replica.isQuarantined()) {
             // A state that was found to be wrong must not be reused: the next start rebuilds it.
             namespace.abandon();
-        } else if (failed.get() || replica == null) {
+        } else if (failed.get() || replica == null || service.isInDoubt()) {
+            // In doubt, the next start then tries the command again, unless a state without it was saved before.
             namespace.closeUnsaved();
         } else {
             namespace.close();

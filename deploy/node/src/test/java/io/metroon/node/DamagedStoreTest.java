@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.mapdb.MapDbRunFiles;
 import io.metroon.namespace.run.Row;
+import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.SavedState;
+import io.metroon.namespace.store.StateHeader;
 import io.metroon.namespace.store.Table;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
+import io.metroon.replica.health.StateChecksum;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
@@ -217,6 +220,127 @@ class DamagedStoreTest {
         for (int node = 1; node <= 3; node++) {
             soon.until(nodes.directory(node).resolve("snapshots").toFile()::list, names -> names.length == 0);
         }
+    }
+
+    private void stopNewest() {
+        vertx.undeploy(deployed.remove(deployed.size() - 1)).await();
+    }
+
+    private String status(NodeConfig node) throws Exception {
+        return nodes.send(node, "GET", "/v1/cluster?self").body();
+    }
+
+    /** Stops node 1 and creates {@code /missed}. Returns the revision of that. */
+    private String createWithoutFirst(List<NodeConfig> cluster) {
+        fillAndStopFirst(cluster, 1);
+        return soon.until(
+                        () -> nodes.send(cluster.get(1), "PUT", "/v1/fs/missed?exists=ok"),
+                        answer -> answer.statusCode() < 300)
+                .headers()
+                .firstValue("metroon-revision")
+                .orElseThrow();
+    }
+
+    /** Starts a node on which the command at a revision fails. With node 3 stopped, no majority can say which state is right. */
+    private void startIntoDoubt(NodeConfig node, String revision) {
+        stopNewest();
+        System.setProperty("metroon.refuseRevisions", revision);
+        try {
+            deployed.add(nodes.deploy(node));
+        } finally {
+            System.clearProperty("metroon.refuseRevisions");
+        }
+        soon.until(() -> status(node).contains("have not confirmed its state"));
+    }
+
+    private int firstAnswer(NodeConfig node, String path) {
+        return soon.until(() -> nodes.send(node, "GET", path).statusCode(), status -> status < 500);
+    }
+
+    /** Copies the files of a node's store, as a kill would leave them. */
+    private static Path copyStore(NodeConfig node) throws IOException {
+        Path copy = Files.createTempDirectory(node.data().getParent(), "copy");
+        for (Path file : files(node, "")) {
+            if (!file.endsWith("lock")) {
+                Files.copy(file, copy.resolve(file.getFileName()));
+            }
+        }
+        return copy;
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
+    void aCommandThatFailedOnOneNode_isAppliedAfterAStopInDoubt() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = cluster.get(0);
+        startIntoDoubt(first, createWithoutFirst(cluster));
+
+        stopNewest();
+        deployed.add(nodes.deploy(first));
+
+        assertThat(firstAnswer(first, "/v1/fs/missed")).isEqualTo(200);
+        soon.until(() -> Files.notExists(first.data().resolve("store-doubt")));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
+    void aStateThatWasSavedInDoubt_answersNothingAfterARestart() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = cluster.get(0);
+        String revision = createWithoutFirst(cluster);
+        // No disk has so much headroom, so the node takes a checkpoint every few seconds.
+        startIntoDoubt(
+                new NodeConfig(1, first.data(), first.members(), Integer.MAX_VALUE, null, first.content()), revision);
+        soon.pollInterval(1, TimeUnit.SECONDS).until(() -> {
+            try (MapDbRunFiles copy = MapDbRunFiles.open(copyStore(first), failure -> false, damage -> {})) {
+                return copy.saved().current().revision() >= Long.parseLong(revision);
+            }
+        });
+
+        stopNewest();
+        deployed.add(nodes.deploy(first));
+
+        soon.until(() -> status(first).contains("differ")
+                || nodes.send(first, "GET", "/v1/fs/missed").statusCode() == 404);
+        assertThat(nodes.send(first, "GET", "/v1/fs/missed").statusCode()).isEqualTo(503);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
+    void aStateThatWasFoundWrong_isNotResumedAfterAKill() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = fillAndStopFirst(cluster, FILES);
+        Path directory = new NodeDirectory(first.data()).store();
+        NamespaceStore store = new NamespaceStore(
+                MapDbRunFiles.open(directory, failure -> false, damage -> {}), Runnable::run, 1 << 20);
+        SavedState saved = store.saved();
+        store.noteWith(saved::note);
+        for (Table table : Table.values()) {
+            store.scan(table, new byte[0]).forEachRemaining(row -> spoil(store, table, row));
+        }
+        StateHeader head = saved.head();
+        store.publish(new StateHeader(head.revision(), head.logClockMillis(), head.counters(), Digest.ZERO));
+        store.seal();
+        start(first);
+        for (int entry = 0; entry < StateChecksum.EVERY_SLOTS; entry++) {
+            String path = "/v1/fs/later" + entry + "?exists=ok";
+            soon.pollDelay(0, TimeUnit.SECONDS)
+                    .until(() -> nodes.send(cluster.get(1), "PUT", path).statusCode() < 300);
+        }
+        soon.until(() -> status(first).contains("start the node again"));
+
+        Path killed = copyStore(first);
+        stopNewest();
+        Files.move(directory, first.data().resolveSibling("stopped"));
+        Files.move(killed, directory);
+        deployed.add(nodes.deploy(first));
+
+        awaitContent(first, "f5", 5);
+        stopNewest();
+        assertThat(first.data().resolve("store-wrong")).doesNotExist();
     }
 
     private static void spoil(NamespaceStore store, Table table, Row row) {

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * <p>A bug fails on every replica, and each takes the entry back: their states stay equal, and the cluster goes on. But a replica with
  * damaged rows fails alone, and then lacks a change that the others have acknowledged. A node can't tell which it is. So after a failure
  * it holds back every answer until a majority has the same digest. If all failed, that takes one exchange of reports. If it failed alone,
- * the digests differ, and it is quarantined and rebuilt without having answered.
+ * the digests differ, and it is quarantined and rebuilt without having answered. The doubt outlasts a restart: see {@link Suspicion}.
  *
  * <p>An entry that ends the process, such as by using up the heap, can't be caught. The operator lists its revision in the system
  * property {@value #REFUSE}; it then counts as failed, and the same comparison finds a node that was left out. Thread-safe.
@@ -41,15 +42,27 @@ final class FailedCommands {
     private static final long WAIT_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Set<Long> refused;
+    private final Suspicion suspicion;
+    private final Executor background;
     private final boolean traces = Boolean.getBoolean(TRACE);
     private volatile Failure newest = new Failure(0, 0, CompletableFuture.completedFuture(null));
     private @Nullable Replica<?> replica;
     private long loggedNanos = System.nanoTime() - LOG_NANOS;
 
+    /** Its revision is 0 if the doubt is that of an earlier process. */
     private record Failure(long revision, long nanos, CompletableFuture<Void> agreed) {}
 
-    /** Reads the operator's list, which may be empty. */
-    FailedCommands(String revisions) {
+    /**
+     * Reads the operator's list, which may be empty.
+     *
+     * @param background may wait for the disk
+     */
+    FailedCommands(String revisions, Suspicion suspicion, Executor background) {
+        this.suspicion = suspicion;
+        this.background = background;
+        if (suspicion.isInDoubt()) {
+            newest = new Failure(0, System.nanoTime(), new CompletableFuture<>());
+        }
         if (!revisions.matches("([0-9]{1,18}(,[0-9]{1,18})*)?")) {
             throw new IllegalArgumentException(
                     REFUSE + " is a list of revisions such as 17,23, not \"" + revisions + '"');
@@ -87,6 +100,7 @@ final class FailedCommands {
     }
 
     private synchronized void failed(long revision) {
+        suspicion.doubt();
         newest = new Failure(revision, System.nanoTime(), new CompletableFuture<>());
         compare();
     }
@@ -100,13 +114,24 @@ final class FailedCommands {
     private void compare() {
         Failure failure = newest;
         if (replica != null && !failure.agreed().isDone()) {
-            CompletableFuture<?> unused = replica.agreement(failure.revision()).whenComplete((agreed, wrong) -> {
-                if (wrong == null) {
-                    failure.agreed().complete(null);
-                } else {
-                    failure.agreed().completeExceptionally(wrong);
-                }
-            });
+            // Any state that this process compares stems from the one that it started with.
+            CompletableFuture<Void> agreement = replica.agreement(Math.max(1, failure.revision()));
+            CompletableFuture<?> unused = agreement
+                    .whenComplete((agreed, wrong) -> {
+                        if (wrong == null) {
+                            failure.agreed().complete(null);
+                        } else {
+                            failure.agreed().completeExceptionally(wrong);
+                        }
+                    })
+                    // If this fails, the next start only compares once more.
+                    .thenRunAsync(() -> endDoubt(failure), background);
+        }
+    }
+
+    private synchronized void endDoubt(Failure confirmed) {
+        if (newest.agreed() == confirmed.agreed()) {
+            suspicion.confirmed();
         }
     }
 
@@ -150,8 +175,10 @@ final class FailedCommands {
     }
 
     private static String doubt(Failure failure) {
-        return "the command at revision " + failure.revision()
-                + " failed on this node, and the others have not confirmed its state";
+        String cause = failure.revision() == 0
+                ? "this node was in doubt when it stopped"
+                : "the command at revision " + failure.revision() + " failed on this node";
+        return cause + ", and the others have not confirmed its state";
     }
 
     /** Alarms for the operator, a sentence each. */

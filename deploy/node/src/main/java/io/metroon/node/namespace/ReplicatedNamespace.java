@@ -72,7 +72,8 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final LongConsumer onCommitted;
     private final EarlyAnswers earlyAnswers = new EarlyAnswers();
     private final LongAdder withoutEntries = new LongAdder();
-    private final FailedCommands failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""));
+    private final Suspicion suspicion;
+    private final FailedCommands failures;
     private volatile @Nullable Replica<RevisionedReply> replica;
     private volatile long levelDeadlineNanos = System.nanoTime();
     private @Nullable Listener listener;
@@ -96,7 +97,14 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
      * @param onCommitted receives, for each command that took effect, the nanoseconds since it arrived
      */
     public ReplicatedNamespace(Namespace namespace, Executor readers, LongConsumer onCommitted) {
+        this(namespace, readers, onCommitted, Suspicion.UNRECORDED);
+    }
+
+    /** A service whose doubts about the state outlast a restart. */
+    public ReplicatedNamespace(Namespace namespace, Executor readers, LongConsumer onCommitted, Suspicion suspicion) {
         this.namespace = namespace;
+        this.suspicion = suspicion;
+        failures = new FailedCommands(System.getProperty(FailedCommands.REFUSE, ""), suspicion, readers);
         this.readers = readers;
         this.onCommitted = onCommitted;
         isNew = namespace.revision() == 0;
@@ -121,7 +129,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     /** Whether this node answers nothing until states are compared again, which takes further log entries. */
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
         return failures.isInDoubt();
     }
 
@@ -505,6 +513,16 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public long failedSlot() {
         return failures.revision();
+    }
+
+    @Override
+    public void foundWrong() {
+        suspicion.foundWrong();
+    }
+
+    @Override
+    public void rebuilt() {
+        suspicion.rebuilt();
     }
 
     @Override

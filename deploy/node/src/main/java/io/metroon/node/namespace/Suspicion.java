@@ -1,0 +1,89 @@
+package io.metroon.node.namespace;
+
+import io.metroon.replica.disk.Disk;
+import io.metroon.replica.disk.SmallFile;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What speaks against the state in a node's store, so that a restart doesn't forget it. Each finding is an empty file, for which a full
+ * disk needs no block. Thread-safe.
+ */
+public final class Suspicion {
+    /** For a namespace that no restart continues with. */
+    static final Suspicion UNRECORDED = new Suspicion();
+
+    private static final String DOUBT = "store-doubt";
+    private static final String WRONG = "store-wrong";
+
+    private final @Nullable Disk disk;
+    private volatile boolean doubt;
+    private volatile boolean wrong;
+
+    private Suspicion() {
+        disk = null;
+    }
+
+    /** Reads the findings in a node's directory. */
+    public Suspicion(Disk disk) throws IOException {
+        this.disk = disk;
+        doubt = disk.exists(DOUBT);
+        wrong = disk.exists(WRONG);
+    }
+
+    /** Whether the state must answer nothing until a majority has the same. */
+    boolean isInDoubt() {
+        return doubt || wrong;
+    }
+
+    /** Whether a majority had another state. */
+    public boolean isWrong() {
+        return wrong;
+    }
+
+    /** A command has failed, perhaps only here. Call it before a state without that command can be saved. */
+    synchronized void doubt() {
+        doubt = record(DOUBT, doubt, true);
+    }
+
+    /** A majority has the same state. */
+    synchronized void confirmed() {
+        doubt = record(DOUBT, doubt, false);
+    }
+
+    synchronized void foundWrong() {
+        wrong = record(WRONG, wrong, true);
+    }
+
+    /** A start has deleted the wrong state, durably. The checkpoint that it continues with may be wrong too. */
+    public synchronized void discarded() {
+        if (wrong) {
+            doubt();
+            wrong = record(WRONG, true, false);
+        }
+    }
+
+    synchronized void rebuilt() {
+        wrong = record(WRONG, wrong, false);
+        confirmed();
+    }
+
+    /** Returns whether the file exists now. */
+    private boolean record(String name, boolean exists, boolean wanted) {
+        if (disk == null || exists == wanted) {
+            return exists;
+        }
+        try {
+            if (wanted) {
+                SmallFile.write(disk, name, new byte[0]);
+            } else {
+                disk.delete(name);
+            }
+            disk.syncDirectory("");
+            return wanted;
+        } catch (IOException e) {
+            throw new UncheckedIOException("the file " + name + " can't be changed", e);
+        }
+    }
+}
