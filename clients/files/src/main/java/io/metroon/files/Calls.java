@@ -34,7 +34,7 @@ final class Calls {
     /** Whether the cluster has told the room of a file. It then has feature level 12, and can also put writes in order. */
     boolean tellsRoom;
 
-    /** Whether a lease has told that the cluster does. It then has feature level 14. */
+    /** Whether the current lease has told that the cluster does. It then has feature level 14. */
     boolean checksLateWrites;
 
     private final LongSupplier nanoClock;

@@ -159,7 +159,8 @@ final class LeaseKeeper {
         activated.run();
         calls.start(() -> calls.client.execute(new LeaseOperation.Acquire(label)), (granted, failure) -> {
             if (granted != null) {
-                calls.checksLateWrites |= granted.lease().checksLateWrites();
+                // The cluster may have been restored at a lower level.
+                calls.checksLateWrites = granted.lease().checksLateWrites();
                 lease.id.complete(granted.lease().id());
                 return;
             }
