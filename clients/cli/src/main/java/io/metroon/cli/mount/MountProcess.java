@@ -206,7 +206,9 @@ record MountProcess(MountPoint point, Path state) {
         try {
             return pidFile();
         } catch (IOException unwritable) {
-            terminal.err().println("metroon: the mount goes on without " + pid() + ": " + unwritable);
+            terminal.err()
+                    .println("metroon: the mount goes on without " + pid()
+                            + ", so run sync on it before umount or a shutdown: " + unwritable);
             return FileChannel.open(Path.of("/dev/null"), StandardOpenOption.WRITE);
         }
     }
@@ -288,9 +290,10 @@ record MountProcess(MountPoint point, Path state) {
         try (top) {
             top.force(true);
         } catch (IOException unstored) {
-            point.unmount(false);
             throw new IOException(
-                    point.directory() + " is unmounted, but changes may be lost: " + unstored.getMessage(), unstored);
+                    point.directory() + " stays mounted, since changes are lost or the cluster is away ("
+                            + unstored.getMessage() + "). Try again, or run umount",
+                    unstored);
         }
         point.unmount(false);
     }
