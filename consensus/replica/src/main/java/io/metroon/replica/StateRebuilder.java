@@ -171,8 +171,8 @@ final class StateRebuilder<R> {
     void next() {
         if (applier.slot() >= committed) {
             active = false;
-            applier.rebuilt();
             listener.rebuilt();
+            applier.rebuilt();
             return;
         }
         int mine = round;

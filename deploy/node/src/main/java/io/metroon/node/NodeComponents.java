@@ -553,6 +553,7 @@ final class NodeComponents {
             // In doubt, the next start then tries the command again, unless a state without it was saved before.
             namespace.closeUnsaved();
         } else {
+            suspicion.confirmed();
             namespace.close();
         }
         runs.shutdown();

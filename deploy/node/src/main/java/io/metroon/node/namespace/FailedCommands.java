@@ -105,6 +105,15 @@ final class FailedCommands {
         compare();
     }
 
+    /** The state was rebuilt, and the quarantine ends. A command may have failed again meanwhile, so a doubt is settled anew. */
+    synchronized void rebuilt() {
+        suspicion.rebuilt();
+        if (suspicion.isInDoubt()) {
+            newest = new Failure(newest.revision(), System.nanoTime(), new CompletableFuture<>());
+            compare();
+        }
+    }
+
     /** Failures during the replay of the log are compared from now on. */
     synchronized void serve(Replica<?> opened) {
         replica = opened;
@@ -124,7 +133,7 @@ final class FailedCommands {
                             failure.agreed().completeExceptionally(wrong);
                         }
                     })
-                    // If this fails, the next start only compares once more.
+                    // If this is rejected, a clean stop does it.
                     .thenRunAsync(() -> endDoubt(failure), background);
         }
     }

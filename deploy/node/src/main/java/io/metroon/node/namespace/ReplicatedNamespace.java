@@ -522,7 +522,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public void rebuilt() {
-        suspicion.rebuilt();
+        failures.rebuilt();
     }
 
     @Override

@@ -5,6 +5,8 @@ import io.metroon.replica.disk.SmallFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * What speaks against the state in a node's store, so that a restart doesn't forget it. Each finding is an empty file, for which a full
@@ -14,6 +16,7 @@ public final class Suspicion {
     /** For a namespace that no restart continues with. */
     static final Suspicion UNRECORDED = new Suspicion();
 
+    private static final Logger LOG = LoggerFactory.getLogger(Suspicion.class);
     private static final String DOUBT = "store-doubt";
     private static final String WRONG = "store-wrong";
 
@@ -48,7 +51,7 @@ public final class Suspicion {
     }
 
     /** A majority has the same state. */
-    synchronized void confirmed() {
+    public synchronized void confirmed() {
         doubt = record(DOUBT, doubt, false);
     }
 
@@ -66,7 +69,6 @@ public final class Suspicion {
 
     synchronized void rebuilt() {
         wrong = record(WRONG, wrong, false);
-        confirmed();
     }
 
     /** Returns whether the file exists now. */
@@ -83,7 +85,11 @@ public final class Suspicion {
             disk.syncDirectory("");
             return wanted;
         } catch (IOException e) {
-            throw new UncheckedIOException("the file " + name + " can't be changed", e);
+            if (wanted) {
+                throw new UncheckedIOException("the file " + name + " can't be written", e);
+            }
+            LOG.warn("can't delete {}, so the next start will distrust the state: {}", name, String.valueOf(e));
+            return true;
         }
     }
 }

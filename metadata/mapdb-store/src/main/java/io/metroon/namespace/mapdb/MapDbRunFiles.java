@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,6 +54,8 @@ public final class MapDbRunFiles implements RunFiles {
 
     private static final long SMALL_BYTES = 4 << 20;
 
+    private static final long WARNING_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
     private final Path directory;
     private final DirectoryLock lock;
     private final BufferedVolume.Writes writes;
@@ -61,6 +64,7 @@ public final class MapDbRunFiles implements RunFiles {
     private final ReadCache cache = new ReadCache();
     private final DeletedMappings deletedMappings = new DeletedMappings();
     private final AtomicLong names = new AtomicLong();
+    private volatile long warnedNanos = System.nanoTime() - WARNING_PAUSE_NANOS;
     private Saved saved = Saved.NOTHING;
     /** The runs of {@link #saved} and of the manifest on the disk, which differ only during a {@link #hold}. */
     private Set<RunFile> runs = Set.of();
@@ -244,6 +248,14 @@ public final class MapDbRunFiles implements RunFiles {
         } catch (UncheckedIOException e) {
             LOG.warn("can't write {}: {}", path, String.valueOf(e.getCause()));
             throw e.getCause();
+        } catch (IOException e) {
+            // The store tries again ten times a second, also during a start, when no alarm can be seen yet.
+            long now = System.nanoTime();
+            if (isShortage(e) && now - warnedNanos >= WARNING_PAUSE_NANOS) {
+                warnedNanos = now;
+                LOG.warn("the store can't write a file: {}", String.valueOf(e));
+            }
+            throw e;
         }
     }
 
