@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.Octets;
 import io.metroon.client.PosixAcl;
 import io.metroon.embedded.InMemoryNode;
 import java.io.IOException;
@@ -129,6 +130,36 @@ class UnlistableDirectoryTest {
         allowAda(1);
 
         assertFollows(LOG);
+    }
+
+    @Test
+    void otherAttributesOfADirectory_leaveItsEntriesCached() {
+        allowAda(5);
+        assertThat(size(LOG)).isEqualTo(1);
+
+        root.setAttributes("/home", Attributes.NONE.xattr("user.note", Octets.of("new")));
+        here.catchUp();
+        var unused = here.kernel.stat(ROOT, "home");
+        long before = here.client.requestsSent();
+
+        assertThat(here.kernel.stat(ROOT, LOG).size()).isEqualTo(1);
+        assertThat(here.client.requestsSent()).isEqualTo(before);
+    }
+
+    @Test
+    void nothingIsDelegatedThere() throws IOException {
+        root.setAttributes("/drop", Attributes.NONE.mode(0733));
+        try (Machine delegating = Machine.ofUser(node, ada, true, Duration.ZERO)) {
+            delegating.kernel.mkdir(ROOT, "drop/own");
+            delegating.kernel.mkdir(ROOT, "drop/own/new");
+            assertThat(root.leases().list())
+                    .noneMatch(lease -> lease.delegation().isPresent());
+
+            delegating.kernel.mkdir(ROOT, "own");
+            delegating.kernel.mkdir(ROOT, "own/new");
+            assertThat(root.leases().list())
+                    .anyMatch(lease -> lease.delegation().isPresent());
+        }
     }
 
     @Test

@@ -14,10 +14,14 @@ import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.SharedState;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -432,7 +436,7 @@ public final class Cache {
         table.setStat(node, stat);
         node.listable = null;
         if (wasListable && !isListable(node)) {
-            dropAll();
+            distrustBelow(node);
         }
         if (table.bytes() > Math.max(before, bytesMax)) {
             outdated.crowded();
@@ -454,7 +458,7 @@ public final class Cache {
     }
 
     /** The feed tells only of entries that the user could find by listing, from the mounted directory down. */
-    private boolean tellsOfEntries(Node directory) {
+    public synchronized boolean tellsOfEntries(Node directory) {
         return table.firstOnWay(directory, passed -> !isListable(passed)) == null;
     }
 
@@ -545,7 +549,7 @@ public final class Cache {
         if (link.made == 0) {
             link.made = recent.now();
             if (node.isLive() && hasEntries(node) && !tellsOfEntries(directory)) {
-                dropAll();
+                distrustBelow(node);
             }
         }
         return link;
@@ -651,6 +655,28 @@ public final class Cache {
         link.trusted = false;
         link.directory.complete = false;
         outdated.name(link, false);
+    }
+
+    /** For a directory about whose entries the feed has fallen silent. */
+    private void distrustBelow(Node top) {
+        // Links that are not trusted can form a circle.
+        Set<Node> seen = new HashSet<>(List.of(top));
+        Deque<Node> directories = new ArrayDeque<>(seen);
+        while (!directories.isEmpty()) {
+            Node directory = directories.remove();
+            directory.complete = false;
+            for (Link link : directory.childLinks()) {
+                if (link.trusted) {
+                    distrust(link);
+                }
+                if (link.node.fresh) {
+                    outdate(link.node);
+                }
+                if (hasEntries(link.node) && seen.add(link.node)) {
+                    directories.add(link.node);
+                }
+            }
+        }
     }
 
     private void withdraw(Link link, Fate fate, long version) {
@@ -867,11 +893,7 @@ public final class Cache {
         MetroonPath to = change.to();
         Node node = table.live(stat.inode());
         if (change.kind() == Change.Kind.UPDATED) {
-            // An event has no access control list, so only the cluster can tell that one may have shut the user out.
-            if (change.unlisted() && node != null && hasEntries(node)) {
-                dropAll();
-            }
-            updated(node, stat);
+            updated(node, stat, change.unlisted());
             return;
         }
         if ((from != null && table.rootPath.startsWith(from)) || (to != null && table.rootPath.startsWith(to))) {
@@ -907,7 +929,8 @@ public final class Cache {
         return expected;
     }
 
-    private void updated(@Nullable Node node, Stat stat) {
+    /** An event has no access control list, so the cluster tells whether one may have shut the user out. */
+    private void updated(@Nullable Node node, Stat stat, boolean mayBeClosed) {
         if (node != null && stat.version() <= node.stat.version()) {
             // This mount has made the change, or has read its result. But the answer to an own write doesn't tell of
             // others before it.
@@ -923,10 +946,19 @@ public final class Cache {
             node.toldVersion = stat.version();
             node.fresh = false;
             outdateKernel(node, stat);
-            if (stat.isDirectory() && isListable(node) && !listable.test(stat)) {
-                dropAll();
+            if (stat.isDirectory()
+                    && isListable(node)
+                    && (mayBeClosed || (!listable.test(stat) && !hasSameRights(node.stat, stat)))) {
+                node.listable = false; // until it is read again
+                distrustBelow(node);
             }
         }
+    }
+
+    private static boolean hasSameRights(Stat one, Stat other) {
+        return one.mode() == other.mode()
+                && one.owner().equals(other.owner())
+                && one.group().equals(other.group());
     }
 
     private void lostName(@Nullable Node node, MetroonPath path, Fate fate, long version) {

@@ -59,7 +59,7 @@ public final class Node {
     /** Whether a directory has no other names than its trusted links. */
     boolean complete;
 
-    /** Whether the user may list a directory, by its {@link #stat}; null until the cache has asked. */
+    /** Whether the user is known to be allowed to list a directory; null until the cache has asked. */
     @Nullable Boolean listable;
 
     /** A version that the directory had no later than when it was listed; -1 if this mount has changed it since. */

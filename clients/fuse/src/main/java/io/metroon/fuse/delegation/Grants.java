@@ -45,7 +45,10 @@ public record Grants(
     /** Whether to ask for a new directory in this one. Makes room for it. */
     boolean wantIn(Node parent) {
 
-        if (!delegations.areOffered() || delegations.of(parent) != null || delegations.demand.isShared(parent)) {
+        if (!delegations.areOffered()
+                || delegations.of(parent) != null
+                || delegations.demand.isShared(parent)
+                || !cache.tellsOfEntries(parent)) {
             return false;
         }
         makeRoom();
@@ -107,7 +110,8 @@ public record Grants(
         Node top = changes
                 ? delegations.demand.count(directory, delegated)
                 : delegations.demand.countRead(directory, delegated);
-        if (top != null && delegations.expect(top)) {
+        // The mount can answer only from what the cache trusts.
+        if (top != null && cache.tellsOfEntries(top) && delegations.expect(top)) {
             threads.execute(() -> take(top));
         }
     }

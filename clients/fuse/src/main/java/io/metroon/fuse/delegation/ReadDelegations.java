@@ -126,7 +126,7 @@ final class ReadDelegations implements Runnable {
                 return;
             }
         }
-        if (trees.size() >= Grants.HELD_MAX || !cache.isInTreeWalk(directory)) {
+        if (trees.size() >= Grants.HELD_MAX || !cache.isInTreeWalk(directory) || !cache.tellsOfEntries(directory)) {
             return;
         }
         Node top = demand.count(

@@ -176,9 +176,7 @@ public record AttributeRules(Tree tree) {
 
     /** With what the draft has changed so far. */
     private SortedMap<String, byte[]> xattrs(Inode.Draft draft) {
-        byte[] changed =
-                tree.has(Feature.SHARED_OBJECTS) ? draft.payloads.get(new TreeKey.Xattrs(draft.number())) : null;
-        return changed == null ? tree.xattrs(draft.done()) : TreeView.decodeXattrs(changed);
+        return tree.has(Feature.SHARED_OBJECTS) ? draft.xattrs(tree) : tree.xattrs(draft.done());
     }
 
     private void setXattrs(FilePath path, Inode.Draft draft, Attributes attributes) {

@@ -15,6 +15,7 @@ import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.watch.ChangeEvent.Spot;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -163,14 +164,17 @@ final class ChangeRecorder implements TreeObserver {
         }
     }
 
-    /** Access control lists are extended attributes, and the mode is their mask. */
-    private static boolean hidesRights(Inode before, Inode.Draft after) {
-        return before.isDirectory()
-                && after.hasXattrs
-                && (after.changesXattrs()
-                        || after.mode != before.mode()
-                        || !after.owner.equals(before.owner())
-                        || !after.group.equals(before.group()));
+    /** The mode is the mask of an access control list. */
+    private boolean hidesRights(Inode before, Inode.Draft after) {
+        boolean shown = after.mode != before.mode()
+                || !after.owner.equals(before.owner())
+                || !after.group.equals(before.group());
+        if (!before.isDirectory() || !(shown || after.changesXattrs())) {
+            return false;
+        }
+        byte[] list = after.xattrs(tree).get(Acl.ACCESS);
+        return (shown && list != null)
+                || !Arrays.equals(list, tree.xattrs(before).get(Acl.ACCESS));
     }
 
     private Optional<LookupResult> withPath(LookupResult place) {
