@@ -80,6 +80,7 @@ class HttpDecodersTest extends DecoderContract {
         assertThat(Anchors.add(path, "inode:01:5:0:9007199254740991").anchor())
                 .isEqualTo(new Anchor.Inode(1, 5, 0, (1L << 53) - 1));
         assertThat(Anchors.add(path, "handle:3:4").anchor()).isEqualTo(new Anchor.Handle(3, 4));
+        assertThat(Anchors.add(path, "handle:3:4:5").anchor()).isEqualTo(new Anchor.Handle(3, 4, 5));
     }
 
     @ParameterizedTest
@@ -94,7 +95,7 @@ class HttpDecodersTest extends DecoderContract {
                 "inode:00001:5",
                 "inode:1:12345678901234567",
                 "inode:1:5:0:0:0",
-                "handle:3:4:5",
+                "handle:3:4:5:6",
                 "Handle:3:4"
             })
     void anyOtherAnchor_isRefused(String anchor) {
