@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -270,9 +271,11 @@ public final class MapDbRunFiles implements RunFiles {
 
     @Override
     public boolean isShortage(IOException failure) {
-        // Java drops the error number. The message of EMFILE also begins that of ENFILE, and nodes run with English
-        // messages.
-        return isFull.test(failure) || String.valueOf(failure.getMessage()).contains("Too many open files");
+        // Too many open files have no type of their own, and share this one with a disk that refuses to open or rename
+        // a file.
+        // Such a disk soon stops the node through its log. A failed write or sync has another type, and is never
+        // repeated.
+        return isFull.test(failure) || failure.getClass() == FileSystemException.class;
     }
 
     @Override

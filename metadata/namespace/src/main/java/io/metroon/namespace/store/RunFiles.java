@@ -49,7 +49,7 @@ public interface RunFiles extends AutoCloseable {
     /** Deletes a file that was written and is not going to be committed. */
     default void discard(SortedRows file) throws IOException {}
 
-    /** Whether a {@link #write} or {@link #commit} failed only for lack of space or of file descriptors, and may be tried again. */
+    /** Whether a {@link #write} or {@link #commit} failed in a way that may pass, as for lack of space or of file descriptors, and may be tried again. */
     default boolean isShortage(IOException failure) {
         return false;
     }
