@@ -176,7 +176,7 @@ public record AttributeRules(Tree tree) {
 
     /** With what the draft has changed so far. */
     private SortedMap<String, byte[]> xattrs(Inode.Draft draft) {
-        return tree.has(Feature.SHARED_OBJECTS) ? draft.xattrs(tree) : tree.xattrs(draft.done());
+        return tree.has(Feature.SHARED_OBJECTS) ? tree.xattrsAfter(draft) : tree.xattrs(draft.done());
     }
 
     private void setXattrs(FilePath path, Inode.Draft draft, Attributes attributes) {

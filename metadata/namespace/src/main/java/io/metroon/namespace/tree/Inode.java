@@ -456,12 +456,6 @@ public record Inode(
             }
         }
 
-        /** Its extended attributes, with those changes that the tree doesn't have yet. */
-        public SortedMap<String, byte[]> xattrs(TreeView tree) {
-            byte[] changed = payloads.get(new TreeKey.Xattrs(number));
-            return changed == null ? tree.xattrs(done()) : TreeView.decodeXattrs(changed);
-        }
-
         public boolean changesXattrs() {
             return !payloads.isEmpty() && payloads.containsKey(new TreeKey.Xattrs(number));
         }

@@ -255,6 +255,12 @@ public class TreeView {
         return inode.hasXattrs() ? decodeXattrs(required(new TreeKey.Xattrs(inode.number()))) : new TreeMap<>();
     }
 
+    /** The extended attributes of a draft, with those changes that are not written yet. */
+    public SortedMap<String, byte[]> xattrsAfter(Inode.Draft draft) {
+        byte[] changed = draft.payloads.get(new TreeKey.Xattrs(draft.number()));
+        return changed == null ? xattrs(draft.done()) : decodeXattrs(changed);
+    }
+
     public static SortedMap<String, byte[]> decodeXattrs(byte[] payload) {
         SortedMap<String, byte[]> xattrs = new TreeMap<>();
         for (ByteReader in = new ByteReader(payload, 0); !in.atEnd(); ) {

@@ -172,7 +172,7 @@ final class ChangeRecorder implements TreeObserver {
         if (!before.isDirectory() || !(shown || after.changesXattrs())) {
             return false;
         }
-        byte[] list = after.xattrs(tree).get(Acl.ACCESS);
+        byte[] list = tree.xattrsAfter(after).get(Acl.ACCESS);
         return (shown && list != null)
                 || !Arrays.equals(list, tree.xattrs(before).get(Acl.ACCESS));
     }
