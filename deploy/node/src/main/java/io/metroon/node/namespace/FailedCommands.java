@@ -105,7 +105,7 @@ final class FailedCommands {
         compare();
     }
 
-    /** The state was rebuilt, and the quarantine ends. A command may have failed again meanwhile, so a doubt is settled anew. */
+    /** The state was rebuilt, and the quarantine ends. A command may have failed again meanwhile, so states are compared again. */
     synchronized void rebuilt() {
         suspicion.rebuilt();
         if (suspicion.isInDoubt()) {
