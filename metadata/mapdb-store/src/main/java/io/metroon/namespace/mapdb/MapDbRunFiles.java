@@ -271,10 +271,8 @@ public final class MapDbRunFiles implements RunFiles {
 
     @Override
     public boolean isShortage(IOException failure) {
-        // Too many open files have no type of their own, and share this one with a disk that refuses to open or rename
-        // a file.
-        // Such a disk soon stops the node through its log. A failed write or sync has another type, and is never
-        // repeated.
+        // Too many open files share this type with a disk that refuses to open or rename a file. Such a disk
+        // soon stops the node through its log. A failed write or sync has another type, and is not repeated.
         return isFull.test(failure) || failure.getClass() == FileSystemException.class;
     }
 
