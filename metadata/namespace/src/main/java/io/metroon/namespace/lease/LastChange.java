@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The client can't decide this, since it doesn't know which of its unanswered writes have landed. So each write tells the revision that the
  * client had {@linkplain Anchor.Handle#seen seen}. The write is <em>late</em> if the lease is lapsed, or has lapsed since then: a renewal
- * may overtake it. It is refused if another client has changed the content after both that revision and the lapse.
+ * may overtake it. It is refused if another client has changed the content after both that revision and the lapse. A write that is older
+ * than two lapses is refused after any change that its client had not seen, since the first of them may be forgotten.
  *
  * <p>One row answers this for any number of leases. A file that changes only through its single handle has none.
  *
@@ -55,7 +56,7 @@ public record LastChange(long lease, long revision, long byOthers) {
         }
         LeaseRow lease = new Leases(rows).require(handle.lease());
         boolean late = lease.phase() == LeaseRow.Phase.LAPSED || handle.seen() < lease.lapsedRevision();
-        if (late && foreign > lease.lapsedRevision()) {
+        if (handle.seen() < lease.earlierLapse() || (late && foreign > lease.lapsedRevision())) {
             throw new RefusedException(ErrorCode.ESTALE, path + " was changed while this client was away", path, false);
         }
     }

@@ -15,6 +15,7 @@ import io.metroon.namespace.store.Rows;
  * @param expiryMillis the end of its phase by the log clock
  * @param readOnly whether that token only reads. Such a token can use no other lease
  * @param lapsedRevision at which it last became {@link Phase#LAPSED}; 0 if never
+ * @param earlierLapse the revision of the lapse before that one; 0 if there was none
  */
 @SuppressWarnings("EnumOrdinal")
 public record LeaseRow(
@@ -26,7 +27,8 @@ public record LeaseRow(
         Phase phase,
         long handles,
         boolean readOnly,
-        long lapsedRevision) {
+        long lapsedRevision,
+        long earlierLapse) {
     /** The ordinals are stored. A renewal leads back to the first from all but the last. */
     public enum Phase {
         ACTIVE,
@@ -54,6 +56,7 @@ public record LeaseRow(
                 Phase.values()[in.int8()],
                 in.int64(),
                 !in.atEnd() && in.bool(),
+                in.atEnd() ? 0 : in.int64(),
                 in.atEnd() ? 0 : in.int64());
     }
 
@@ -66,7 +69,8 @@ public record LeaseRow(
                 .int8(phase.ordinal())
                 .int64(handles);
         if (lapsedRevision != 0) {
-            return bytes.bool(readOnly).int64(lapsedRevision).toBytes();
+            bytes.bool(readOnly).int64(lapsedRevision);
+            return (earlierLapse == 0 ? bytes : bytes.int64(earlierLapse)).toBytes();
         }
         return (readOnly ? bytes.bool(true) : bytes).toBytes();
     }
@@ -87,7 +91,8 @@ public record LeaseRow(
                 next,
                 handles,
                 readOnly,
-                lapses ? rows.revision() : lapsedRevision);
+                lapses ? rows.revision() : lapsedRevision,
+                lapses ? lapsedRevision : earlierLapse);
         rows.remove(expiryKey());
         rows.mark(changed.expiryKey());
         rows.put(new LeaseKey.Held(id), changed.encode(rows.revision()));
@@ -100,7 +105,7 @@ public record LeaseRow(
     }
 
     public LeaseRow withHandles(long count) {
-        return new LeaseRow(id, user, scope, label, expiryMillis, phase, count, readOnly, lapsedRevision);
+        return new LeaseRow(id, user, scope, label, expiryMillis, phase, count, readOnly, lapsedRevision, earlierLapse);
     }
 
     /** The lease for a reply. */

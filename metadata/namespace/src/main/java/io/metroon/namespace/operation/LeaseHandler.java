@@ -165,6 +165,7 @@ public final class LeaseHandler {
                 Phase.ACTIVE,
                 0,
                 tree.principal().isReadOnly(),
+                0,
                 0);
         save(lease);
         rows.mark(lease.expiryKey());

@@ -16,6 +16,7 @@ import io.metroon.namespace.model.Lease;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,7 +35,7 @@ class LateWritesModelTest {
     private final Tester tester = new Tester(ModelFiles.LIMITS);
     private final ModelFiles model = new ModelFiles(tester);
     private final Map<Anchor.Handle, Watched> watched = new HashMap<>();
-    private final Map<Long, Long> lapsedAt = new HashMap<>();
+    private final Map<Long, List<Long>> lapses = new HashMap<>();
     private final Set<Long> away = new HashSet<>();
     private int refused;
     private int landedLate;
@@ -79,15 +80,17 @@ class LateWritesModelTest {
     private void writeBuffered(Anchor.Handle handle, Random random) {
         Watched file = Objects.requireNonNull(watched.get(handle));
         long seen = random.nextLong(file.openedAt, tester.namespace.revision() + 1);
-        long lapsed = lapsedAt.getOrDefault(handle.lease(), 0L);
-        boolean late = away.contains(handle.lease()) || seen < lapsed;
+        List<Long> all = lapses.getOrDefault(handle.lease(), List.of(0L));
+        long lapsed = all.get(all.size() - 1);
+        long lapsesSince = all.stream().filter(revision -> revision > seen).count();
+        boolean late = away.contains(handle.lease()) || lapsesSince > 0;
 
         Reply reply = tester.run(write(new Anchor.Handle(handle.lease(), handle.id(), seen)));
 
         boolean stale = reply instanceof Refusal refusal && refusal.code() == ErrorCode.ESTALE;
         assertThat(stale)
                 .as("seen %d, lapsed %d, %s: %s", seen, lapsed, file, reply)
-                .isEqualTo(late && file.foreign > Math.max(seen, lapsed));
+                .isEqualTo(late && file.foreign > (lapsesSince > 1 ? seen : Math.max(seen, lapsed)));
         if (stale) {
             refused++;
         } else {
@@ -107,7 +110,7 @@ class LateWritesModelTest {
             if (new Leases(tester.namespace.state().view()).require(lease).phase() != LeaseRow.Phase.LAPSED) {
                 away.remove(lease);
             } else if (away.add(lease)) {
-                lapsedAt.put(lease, revision);
+                lapses.computeIfAbsent(lease, first -> new ArrayList<>()).add(revision);
             }
         }
         watched.keySet().retainAll(model.handles.keySet());

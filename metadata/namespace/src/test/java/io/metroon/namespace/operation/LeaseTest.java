@@ -105,6 +105,21 @@ class LeaseTest {
     }
 
     @Test
+    void aLateWrite_staysRefused_whenItsLeaseLapsesAgain() {
+        tester.must(file("/f"));
+        Anchor.Handle away = opened("/f");
+        Anchor.Handle buffered = new Anchor.Handle(away.lease(), away.id(), tester.namespace.revision());
+        lapse();
+        tester.must(content("/f", "newer"));
+
+        for (int lapses = 0; lapses < 3; lapses++) {
+            assertThat(refused(root(append(buffered)))).isEqualTo(ErrorCode.ESTALE);
+            tester.must(root(new Command.Lease(new LeaseChange.Renew(away.lease()))));
+            lapse();
+        }
+    }
+
+    @Test
     void aClientThatWasAway_keepsWhatNobodyNeeded_forAnHour() {
         tester.must(file("/f"));
         Anchor.Handle away = opened("/f");
