@@ -119,6 +119,8 @@ public enum Feature {
     CHOSEN_KEYS(14),
     /** A write that a client has buffered before it was cut off doesn't land over what others have written meanwhile. */
     LATE_WRITES(14),
+    /** A new quota or schedule doesn't end a lapsed delegation, whose holder may be waiting for room. */
+    WAITING_HOLDERS(14),
     /** The log has the keys that encrypt the bucket and the archive. */
     ENCRYPTION(14);
 

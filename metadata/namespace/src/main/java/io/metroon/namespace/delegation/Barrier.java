@@ -117,7 +117,7 @@ public record Barrier(
                 snapshotted,
                 stamped,
                 (path, lease) -> {
-                    if (!onlyReads(command, path)) {
+                    if (!onlyReads(command, path) && !(setsLimits(command) && tree.has(Feature.WAITING_HOLDERS))) {
                         overridden.accept(lease);
                     }
                 });
@@ -156,6 +156,12 @@ public record Barrier(
         }
         return (command instanceof Command.Copy copy && path.equals(copy.from()))
                 || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Create);
+    }
+
+    private static boolean setsLimits(Command command) {
+        return command instanceof Command.SetQuota
+                || (command instanceof Command.Snapshot snapshot
+                        && snapshot.change() instanceof SnapshotChange.Schedule);
     }
 
     private static boolean setsOnlyTimes(Command command) {

@@ -285,6 +285,21 @@ class DelegationTest {
         assertThat(tester.askFresh(new Query.GetContent(path("/way/late")))).isInstanceOf(Reply.Delegated.class);
     }
 
+    /** A holder that waits for room can't store anything, so its lease lapses. */
+    @Test
+    void raisingTheQuotaOfALapsedHoldersDirectory_letsItStoreItsChanges() {
+        end();
+        tester.must(quota("/a/b/d", Quota.UNLIMITED, 100 << 20));
+        lease = lease(tester.run(new Command.Lease(new LeaseChange.Delegate(path("/a/b/d"), "host", true, 0))))
+                .id();
+        long number = state(lease(tester.ask(new Query.GetLease(lease)))).nextInode();
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
+
+        tester.must(quota("/a/b/d", Quota.UNLIMITED, 200 << 20));
+
+        tester.must(stamped(lease, number, 0, file("/a/b/d/late")));
+    }
+
     static Stream<Command> conflictingChanges() {
         return Stream.of(
                 file("/way/f"),
