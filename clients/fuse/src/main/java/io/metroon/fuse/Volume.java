@@ -169,7 +169,7 @@ final class Volume {
                 : new DelegatedFileSystem(
                         plain,
                         new Grants(
-                                client.blocking(),
+                                client,
                                 cache,
                                 delegations,
                                 Delegations.label(settings.label(), state),

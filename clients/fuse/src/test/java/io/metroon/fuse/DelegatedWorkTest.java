@@ -25,6 +25,7 @@ import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.delegation.Demand;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.Owners;
 import io.metroon.testing.Effort;
@@ -37,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -312,6 +314,25 @@ class DelegatedWorkTest {
 
         assertThat(here.outcome(() -> kernel.readFile(ROOT, "d/0"), here.network::release))
                 .isEqualTo("new");
+    }
+
+    @Test
+    void aProgramThatIsKilledInMkdir_leavesNoDelegationBehind() {
+        here.network.holdChanges();
+        CompletableFuture<String> outcome = new CompletableFuture<>();
+        Thread program = new Thread(() -> outcome.complete(here.outcome(
+                () -> here.operations().make(ROOT, new NewName(Operations.ROOT, new byte[] {'d'}, 0040777, 0), 0),
+                () -> {})));
+        program.start();
+        await().until(here.network::holds);
+        program.interrupt();
+        assertThat(outcome.join()).isEqualTo("EIO");
+
+        here.network.release();
+
+        await().until(() -> rest.reading(ReadMode.STALE).exists("/m/d"));
+        await().untilAsserted(() -> assertThat(rest.leases().list())
+                .noneMatch(lease -> lease.delegation().isPresent()));
     }
 
     @Test

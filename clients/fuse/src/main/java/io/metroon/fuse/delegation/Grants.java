@@ -1,11 +1,13 @@
 package io.metroon.fuse.delegation;
 
-import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Interrupts;
 import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.Transaction;
@@ -18,6 +20,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
@@ -31,7 +36,7 @@ import java.util.function.LongSupplier;
  * @param threads ask for existing directories. A program that is killed meanwhile would leave a lease that nobody knows
  */
 public record Grants(
-        BlockingMetroonClient client,
+        MetroonClient client,
         Cache cache,
         Delegations delegations,
         String label,
@@ -66,7 +71,8 @@ public record Grants(
     /** Makes a directory, and takes its delegation in the same request if the cluster grants it. */
     Found makeDirectory(Operation.Create create, Function<Stat, Found> created) {
         Age sent = Age.fromNow(cache.clock);
-        List<Outcome> both = client.batch(List.of(create, new LeaseOperation.Delegate(create.path(), label)));
+        List<Outcome> both =
+                awaitGrant(client.batch(List.of(create, new LeaseOperation.Delegate(create.path(), label))));
         if (!(both.get(1) instanceof Outcome.Done granted)) {
             return created.apply(both.get(0).entry());
         }
@@ -88,6 +94,27 @@ public record Grants(
             delegations.end(held.lease);
         }
         return found;
+    }
+
+    /** The request of a killed program goes on. Other clients would wait for a delegation that nobody holds, so it is ended. */
+    private List<Outcome> awaitGrant(CompletableFuture<List<Outcome>> request) {
+        try {
+            return Interrupts.get(request);
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof MetroonException known
+                    ? known.copy()
+                    : new CompletionException(failed.getCause());
+        } catch (InterruptedException killed) {
+            var unused = request.thenAcceptAsync(
+                    both -> {
+                        if (both.get(1) instanceof Outcome.Done granted) {
+                            delegations.end(granted.lease().id());
+                        }
+                    },
+                    threads);
+            Thread.currentThread().interrupt();
+            throw new OutcomeUnknownException("", "interrupted while waiting for the reply", request);
+        }
     }
 
     /** Precedes a change in a directory, or a change or an open of a file. A change waits for the end of a recalled delegation. */
@@ -168,7 +195,7 @@ public record Grants(
         if (!inside.isEmpty()) {
             delegations.journal.drain();
         }
-        Transaction all = client.transaction();
+        Transaction all = client.blocking().transaction();
         inside.forEach(held -> all.add(new LeaseOperation.End(held.lease)));
         all.add(new LeaseOperation.Delegate(path, label, true, filesLease.getAsLong()));
         Age sent = Age.fromNow(cache.clock);
