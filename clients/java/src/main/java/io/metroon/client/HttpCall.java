@@ -42,6 +42,7 @@ record HttpCall(
 
     static final byte[] NO_BODY = {};
     static final String BATCH = "/v1/batch";
+    static final String MIN_SIZE = "&minSize=";
 
     /** A body up to this length is copied behind the head, so that both take one write. */
     private static final int JOINED_BYTES_MAX = 32 << 10;
@@ -113,6 +114,11 @@ record HttpCall(
     /** Whether a refusal means that the request was not executed, and never is its result. */
     boolean isBatch() {
         return target.equals(BATCH);
+    }
+
+    /** Whether it is a write that a node holds back until the file has {@link Operation.Write#minSize}. */
+    boolean waitsForSize() {
+        return target.contains(MIN_SIZE);
     }
 
     /** Whether the request can change something. */

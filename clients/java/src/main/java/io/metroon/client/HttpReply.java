@@ -49,6 +49,18 @@ record HttpReply(
         return status == 410 && OperationReply.of(this).refusal().is(ErrorCode.EKEYEXPIRED);
     }
 
+    /**
+     * Whether a refusal is one for the state of the namespace, which is looked at only if the idempotency key is unused, or for a size that no
+     * attempt could store. Any other may come before a look at the key, as that of a login or of a low disk does.
+     */
+    boolean refusesByState() {
+        return switch (OperationReply.of(this).refusal().error()) {
+            case EDQUOT, EFBIG -> true;
+            case ENOSYS, EKEYEXPIRED -> false;
+            default -> status == 404 || status == 409 || status == 410 || status == 412 || status == 423;
+        };
+    }
+
     /** Whether the server does not know if the change took effect. */
     boolean unknown() {
         return status == 500 || status == 502 || status == 504;

@@ -117,7 +117,7 @@ final class OperationHttp implements Operation.Handler<HttpCall> {
         demand(write.precondition());
         String query = write.offset() == Operation.Write.APPEND ? "append" : "offset=" + write.offset();
         if (write.minSize() != 0) {
-            query += "&minSize=" + write.minSize();
+            query += HttpCall.MIN_SIZE + write.minSize();
         }
         if (!write.attributes().equals(Attributes.NONE)) {
             query += "&attributes=" + PercentCode.encode(OperationJson.attributes(write.attributes()));

@@ -183,6 +183,7 @@ final class RetryingSender {
         private long backoffNanos;
 
         private boolean maybeHappened;
+        private boolean askedForReplay;
         private @Nullable String lastFailure;
 
         Attempts(HttpCall call, long deadlineNanos, Exchange exchange) {
@@ -265,7 +266,8 @@ final class RetryingSender {
                 nextUnlessOnce();
             } else if (maybeHappened && call.changes() && saysNothingOfEarlier(reply)) {
                 lastFailure = endpoint + ": " + OperationReply.of(reply).detail();
-                giveUp();
+                endpoints.answered(endpoint);
+                askForReplay(reply);
             } else {
                 endpoints.answered(endpoint);
                 answer.complete(reply);
@@ -286,7 +288,27 @@ final class RetryingSender {
 
         /** Whether only this attempt is known to have done nothing. */
         private boolean saysNothingOfEarlier(HttpReply reply) {
-            return reply.isKeyExpired() || (call.isBatch() && reply.status() >= 400);
+            if (reply.status() < 400) {
+                return false;
+            }
+            return call.isBatch() || !(reply.replayed() || (reply.refusesByState() && !isEarly(reply)));
+        }
+
+        /** Whether the file may only have been too short so far. */
+        private boolean isEarly(HttpReply refusal) {
+            return refusal.status() == 412 && call.waitsForSize();
+        }
+
+        /** A refusal that the table of keys has stored comes back as a replay, and then holds for all attempts. */
+        private void askForReplay(HttpReply refusal) {
+            if (isEarly(refusal)) {
+                transport.schedule(IN_PROGRESS_PAUSE, this::next);
+            } else if (askedForReplay || call.isBatch() || refusal.isKeyExpired()) {
+                giveUp();
+            } else {
+                askedForReplay = true;
+                next();
+            }
         }
 
         private void rest(java.net.URI endpoint, HttpReply reply) {

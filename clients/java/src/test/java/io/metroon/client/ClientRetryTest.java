@@ -11,6 +11,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ServerSocket;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -323,6 +325,48 @@ class ClientRetryTest {
             assertThat(refused.code()).isEqualTo("EEXIST");
             assertThat(refused.path()).isEqualTo(MetroonPath.of("/taken"));
             assertThat(cluster.effects()).isEqualTo(2);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"507, ENOSPC", "401, EAUTH", "403, EACCES", "404, ENOSYS", "408, EPROTO"})
+    void aRefusalBeforeTheKeyIsLookedAt_leavesAnEarlierAttemptUnknown(int status, String code) {
+        try (LoopbackCluster one = LoopbackCluster.start(1);
+                MetroonClient client = client(one.endpoints()).build()) {
+            one.node(1).fail(Fault.DROP_AFTER);
+            one.node(1).refuse(10, status, code);
+            assertThatThrownBy(() -> client.blocking().putContent("/f", new byte[100_000]))
+                    .isInstanceOf(OutcomeUnknownException.class);
+            assertThat(one.effects()).isEqualTo(1);
+            assertThat(one.node(1).requests()).hasSizeLessThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void aStoredRefusal_isFinal_alsoIfOnlyARetryGotIt() {
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
+            client.blocking().createDirectory("/d");
+            client.blocking().createFile("/d/f");
+            cluster.tree().limitDeletes(0);
+            cluster.node(1).fail(Fault.TIMEOUT_BEFORE);
+            Operation delete = new Operation.Delete(MetroonPath.of("/d"), true, Precondition.NONE);
+            assertThatThrownBy(() -> client.blocking().execute(delete))
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.code()).isEqualTo("E2BIG"));
+        }
+    }
+
+    /** Otherwise its writer would send it again with a new key, and the first attempt could land over later bytes. */
+    @Test
+    void aPartThatMayWaitInAnotherNode_keepsItsKeyUntilTheFileIsLongEnough() {
+        try (LoopbackCluster one = LoopbackCluster.start(1);
+                MetroonClient client = client(one.endpoints()).build()) {
+            one.node(1).fail(Fault.DROP_AFTER);
+            one.node(1).refuse(3, 412, "ECONDITION");
+            Operation part = new Operation.Write(
+                    MetroonPath.of("/f"), 5, ByteBuffer.allocate(100_000), Attributes.NONE, Precondition.NONE, 5);
+            assertThat(client.blocking().execute(part).replayed()).isTrue();
         }
     }
 

@@ -14,6 +14,7 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +37,7 @@ public final class LoopbackNode {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
+    private final Queue<Problem> refusals = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile Duration retryAfter = Duration.ofSeconds(1);
     private volatile byte[] backup = {};
@@ -67,6 +69,11 @@ public final class LoopbackNode {
     /** Adds faults for the next requests, one for each. Requests for {@code /v1/cluster} are not affected. */
     public void fail(Fault... next) {
         faults.addAll(List.of(next));
+    }
+
+    /** Refuses so many requests after those with faults, without a look at their keys. */
+    public void refuse(int times, int status, String code) {
+        refusals.addAll(Collections.nCopies(times, new Problem(status, code, "/")));
     }
 
     /** The pause that {@link Fault#UNAVAILABLE_FOR_A_WHILE} asks for, by default a second. */
@@ -114,7 +121,10 @@ public final class LoopbackNode {
             return;
         }
         Fault fault = faults.poll();
-        if (fault == null) {
+        Problem refusal = fault == null ? refusals.poll() : null;
+        if (refusal != null) {
+            problem(exchange, refusal.status, refusal.code);
+        } else if (fault == null) {
             answer(exchange, target, body);
         } else {
             misbehave(exchange, target, body, fault);
