@@ -26,6 +26,18 @@ record BatchReply(
     }
 
     /**
+     * How many operations come before those that the server has left out because the results had reached their limit. Their refusal looks like
+     * that of any work that is too large, but never begins with the first operation.
+     */
+    int executed() {
+        int end = results.size();
+        while (end > 0 && results.get(end - 1).status() == 413) {
+            end--;
+        }
+        return end == 0 || results.size() != operations.size() ? operations.size() : end;
+    }
+
+    /**
      * The reply to one operation, which may be a refusal.
      *
      * @throws MetroonException if there is none. Only a change has an unknown outcome: a read is unavailable instead

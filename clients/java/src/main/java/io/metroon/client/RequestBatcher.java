@@ -18,6 +18,9 @@ import java.util.function.LongSupplier;
  * Reads share a request only with reads of the same mode; the modes take turns. Reads and changes use separate batchers,
  * so that reads do not wait for disks. Thread-safe.
  *
+ * <p>No call fails for the others in its request. One operation can have a whole request refused, by being malformed or by needing room on a low
+ * disk: its halves are then sent again. So are calls for whose results the reply had no room.
+ *
  * <p>A call that waited for its batch may exceed its timeout by the time it waited.
  */
 final class RequestBatcher {
@@ -36,6 +39,9 @@ final class RequestBatcher {
     private final AtomicBoolean pumping = new AtomicBoolean();
     /** The waiting calls of each mode, none empty; the mode whose turn it is comes first. */
     private final Map<ReadMode, Deque<Waiting>> waiting = new LinkedHashMap<>();
+
+    /** Batches that were not executed. They go before all that waits. */
+    private final Deque<List<Waiting>> again = new ArrayDeque<>();
 
     private int calls;
     private int requests;
@@ -98,7 +104,7 @@ final class RequestBatcher {
     }
 
     private synchronized boolean enqueue(Waiting call) {
-        if (calls == WAITING_MAX) {
+        if (calls >= WAITING_MAX) {
             return false;
         }
         calls++;
@@ -128,6 +134,10 @@ final class RequestBatcher {
             return List.of();
         }
         requests++;
+        if (!again.isEmpty()) {
+            calls -= again.element().size();
+            return again.remove();
+        }
         Map.Entry<ReadMode, Deque<Waiting>> turn = waiting.entrySet().iterator().next();
         Deque<Waiting> queue = turn.getValue();
         List<Waiting> batch = first(queue);
@@ -193,17 +203,39 @@ final class RequestBatcher {
             operations.add(call.keyed);
         }
         return sender.together(operations, due.get(0).mode, due.get(due.size() - 1).deadlineNanos)
-                .thenAccept(batch -> distribute(batch, due));
+                .thenCompose(batch -> answered(batch, due));
     }
 
-    private void distribute(BatchReply batch, List<Waiting> due) {
+    private CompletableFuture<?> answered(BatchReply batch, List<Waiting> due) {
+        RefusedException whole = batch.failure() instanceof RefusedException refused ? refused : null;
+        if (whole != null && due.size() == 1 && (whole.status() == 400 || whole.status() == 413)) {
+            return sendAlone(due.get(0)); // its own route words the refusal without a place in a batch
+        }
+        if (whole != null && due.size() > 1 && !whole.is(ErrorCode.EAUTH)) {
+            sendAgain(due.subList(0, due.size() / 2));
+            sendAgain(due.subList(due.size() / 2, due.size()));
+        } else {
+            int executed = batch.executed();
+            sendAgain(due.subList(executed, due.size()));
+            distribute(batch, due.subList(0, executed));
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    private void sendAgain(List<Waiting> batch) {
+        if (!batch.isEmpty()) {
+            synchronized (this) {
+                calls += batch.size();
+                again.add(batch);
+            }
+        }
+    }
+
+    private static void distribute(BatchReply batch, List<Waiting> due) {
         for (int i = 0; i < due.size(); i++) {
             Waiting call = due.get(i);
             try {
                 call.answer.complete(batch.get(i));
-            } catch (RefusedException malformed) {
-                // One operation was malformed, so none was executed.
-                CompletableFuture<?> unused = sendAlone(call);
             } catch (MetroonException unanswered) {
                 call.answer.completeExceptionally(unanswered);
             }
