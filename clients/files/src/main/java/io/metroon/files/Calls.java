@@ -1,15 +1,19 @@
 package io.metroon.files;
 
 import io.metroon.client.CallingThread;
+import io.metroon.client.ErrorCode;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
+import io.metroon.client.RangeLock;
 import io.metroon.client.RefusedException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +21,7 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Starts requests, and handles their answers under the monitor. A handler may run before the method that got it returns. */
@@ -86,7 +91,7 @@ final class Calls {
                 together.add(gathered.remove());
             }
             sharedInFlight++;
-            send(all, outcomes -> {
+            execute(client, all, outcomes -> {
                 sharedInFlight--;
                 distribute(together, outcomes);
                 sendGathered();
@@ -95,24 +100,94 @@ final class Calls {
     }
 
     private void distribute(List<Call> together, List<Outcome> outcomes) {
-        if (together.size() > 1 && outcomes.stream().allMatch(one -> failure(one) instanceof RefusedException)) {
-            // One malformed operation has its whole request refused.
+        if (!isRefusedAsAWhole(outcomes)) {
+            int first = 0;
+            for (Call call : together) {
+                call.handler.accept(outcomes.subList(first, first + call.operations.size()));
+                first += call.operations.size();
+            }
+        } else if (together.size() == 1) {
+            sendReleases(client, together.get(0), outcomes);
+        } else {
             together.forEach(call -> send(call.operations, call.handler));
-            return;
-        }
-        int first = 0;
-        for (Call call : together) {
-            call.handler.accept(outcomes.subList(first, first + call.operations.size()));
-            first += call.operations.size();
         }
     }
 
-    /** Sends operations in one request. The handler gets an outcome for each. */
+    /**
+     * One operation that is malformed, or needs room on a low disk, has its whole request refused. Only then is it certain that nothing was
+     * executed: the refusal of a single operation may withhold the result of an earlier attempt.
+     */
+    private static boolean isRefusedAsAWhole(List<Outcome> outcomes) {
+        return outcomes.size() > 1
+                && failure(outcomes.get(0)) instanceof RefusedException
+                && outcomes.get(0).equals(outcomes.get(1));
+    }
+
+    /** Sends operations in order, as a rule in one request. The handler gets an outcome for each. Unlocks and closes don't fail for the others. */
     void send(List<Operation> operations, Consumer<List<Outcome>> handler) {
         send(client, operations, handler);
     }
 
     void send(MetroonClient through, List<Operation> operations, Consumer<List<Outcome>> handler) {
+        execute(through, operations, outcomes -> {
+            if (isRefusedAsAWhole(outcomes)) {
+                sendReleases(through, new Call(operations, handler), outcomes);
+            } else {
+                handler.accept(outcomes);
+            }
+        });
+    }
+
+    /** Sends the unlocks and closes of a refused call without its other operations. */
+    private void sendReleases(MetroonClient through, Call call, List<Outcome> refusals) {
+        List<Operation> releases =
+                call.operations.stream().filter(Calls::releases).toList();
+        if (releases.isEmpty() || releases.size() == call.operations.size()) {
+            call.handler.accept(refusals);
+            return;
+        }
+        execute(through, releases, released -> {
+            Iterator<Outcome> next = released.iterator();
+            List<Outcome> outcomes = new ArrayList<>();
+            call.operations.forEach(one -> outcomes.add(releases(one) ? next.next() : refusals.get(0)));
+            call.handler.accept(outcomes);
+        });
+    }
+
+    private static boolean releases(Operation operation) {
+        return operation instanceof LeaseOperation.Close
+                || (operation instanceof LeaseOperation.Lock set && set.lock().type() == RangeLock.Type.NONE);
+    }
+
+    /** Sends one request, and then the operations for whose results its reply had no room: each has all extended attributes of its file. */
+    private void execute(MetroonClient through, List<Operation> operations, Consumer<List<Outcome>> handler) {
+        request(through, operations, outcomes -> {
+            int executed = executed(outcomes);
+            if (executed == outcomes.size()) {
+                handler.accept(outcomes);
+                return;
+            }
+            send(
+                    through,
+                    operations.subList(executed, operations.size()),
+                    rest -> handler.accept(Stream.concat(outcomes.stream().limit(executed), rest.stream())
+                            .toList()));
+        });
+    }
+
+    /** The refusal of those that were left out looks like that of any work that is too large, but never begins with the first operation. */
+    private static int executed(List<Outcome> outcomes) {
+        int end = outcomes.size();
+        while (end > 0
+                && failure(outcomes.get(end - 1)) instanceof RefusedException refused
+                && refused.is(ErrorCode.E2BIG)
+                && refused.path() == null) {
+            end--;
+        }
+        return end == 0 ? outcomes.size() : end;
+    }
+
+    private void request(MetroonClient through, List<Operation> operations, Consumer<List<Outcome>> handler) {
         // A single one may be too large for a batch, and can share a request with those of other files.
         this.<List<Outcome>>start(
                 () -> operations.size() == 1

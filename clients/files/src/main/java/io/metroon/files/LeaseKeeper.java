@@ -253,14 +253,19 @@ final class LeaseKeeper {
         lease.unclosed.add(handle);
     }
 
-    /** Takes the answer to a close. One that may not have arrived is sent again. */
-    void closed(OpenHandle handle, Outcome outcome) {
+    /** Whether an unlock or a close must be sent again: it may not have arrived, or the disk was too full even for that. */
+    static boolean isStillDue(Outcome outcome) {
         MetroonException failure = Calls.failure(outcome);
-        handle.lease().saw(failure);
-        if (failure == null || failure instanceof RefusedException) {
-            released(handle.lease());
-        } else {
+        return failure instanceof RefusedException refused ? refused.is(ErrorCode.ENOSPC) : failure != null;
+    }
+
+    /** Takes the answer to a close, and sends it again if it is still due. */
+    void closed(OpenHandle handle, Outcome outcome) {
+        handle.lease().saw(Calls.failure(outcome));
+        if (isStillDue(outcome)) {
             closeSoon(handle);
+        } else {
+            released(handle.lease());
         }
     }
 

@@ -828,8 +828,7 @@ public final class OpenFile implements AutoCloseable {
                 .toList();
         return sendLock(last, file.queue::barrier).thenApply(outcomes -> {
             Outcome outcome = outcomes.get(outcomes.size() - 1);
-            MetroonException failure = Calls.failure(outcome);
-            if (last.size() > 1 && failure != null && !(failure instanceof RefusedException)) {
+            if (last.size() > 1 && LeaseKeeper.isStillDue(outcome)) {
                 files.repeatSoon(() -> {
                     CompletableFuture<Outcome> unused = sendClose(held, owners);
                 });

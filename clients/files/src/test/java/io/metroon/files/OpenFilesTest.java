@@ -15,6 +15,7 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.Quota;
@@ -50,6 +51,8 @@ class OpenFilesTest {
     private static final MetroonPath A = MetroonPath.of("/a");
     private static final MetroonPath B = MetroonPath.of("/b");
     private static final OpenOptions CREATE = OpenOptions.READ_WRITE.create(Attributes.NONE);
+    private static final Attributes UNSENDABLE = Attributes.NONE.mtime(Instant.parse("3000-01-01T00:00:00Z"));
+    private static final Attributes LARGE = Attributes.NONE.xattr("user.large", Octets.of(new byte[60_000]));
     private static final int MIB = 1 << 20;
 
     private final InMemoryNode node = InMemoryNode.start();
@@ -213,6 +216,83 @@ class OpenFilesTest {
                         || Stream.of(thread.getStackTrace())
                                 .anyMatch(frame -> frame.getMethodName().equals("select")));
         return thread;
+    }
+
+    /** A time that can't be sent has a request refused as a whole, as a low disk has one with a write. */
+    @Test
+    void aRequestThatIsRefusedAsAWhole_stillUnlocksAndCloses() {
+        try (OpenFile stays = files.open(A, CREATE)) {
+            OpenFile file = files.open(A, OpenOptions.READ_WRITE);
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            file.write(0, text("refused"));
+            files.setAttributes(file.stat().inode(), A, UNSENDABLE);
+            refused("EINVAL", file::close);
+            assertThat(others.open(A, CREATE).tryLock(lock(2, RangeLock.Type.EXCLUSIVE)))
+                    .isTrue();
+            refused("EINVAL", stays::close);
+        }
+    }
+
+    @Test
+    void anOpenWhoseRequestIsRefusedAsAWhole_losesNoCloseThatWentWithIt() {
+        files.open(A, CREATE).close();
+        refused("EINVAL", () -> files.open(B, OpenOptions.WRITE.create(UNSENDABLE)));
+        assertThat(direct.leases().list()).extracting(Lease::handles).containsExactly(0);
+    }
+
+    @Test
+    void aCloseThatAFullDiskRefuses_isRepeated() {
+        OpenHandle handle = files.open(A, CREATE).liveHandle().orElseThrow();
+        synchronized (files.calls.monitor) {
+            files.leases.closed(handle, new Outcome.Failed(new RefusedException("ENOSPC", 507, null, "full")));
+        }
+        after(OpenFiles.BUFFERED_NANOS);
+        await().until(() -> direct.leases().list().get(0).handles() == 0);
+    }
+
+    /** The result of each write has all attributes, and the results of a batch are limited. */
+    @Test
+    void scatteredWrites_allLandInOrder_alsoIfTheAttributesOfTheFileHaveGrown() {
+        byte[] expected = new byte[600];
+        try (OpenFile file = files.open(A, CREATE)) {
+            direct.setAttributes(A, LARGE);
+            for (int at = 1; at < expected.length; at += 2) {
+                expected[at] = 'x';
+                file.write(at, text("x"));
+            }
+            expected[401] = 'y';
+            file.write(401, text("y"));
+        }
+        assertThat(direct.getContent(A)).isEqualTo(expected);
+    }
+
+    @Test
+    void callsThatShareARequest_doNotFailForTheSizeOfEachOthersResults() {
+        direct.createFile(A);
+        direct.setAttributes(A, LARGE);
+        relay.hold();
+        List<CompletableFuture<Stat>> calls = IntStream.range(0, 200)
+                .mapToObj(i -> client.setAttributes(A, Attributes.NONE.mode(0600)))
+                .toList();
+        relay.release();
+        calls.forEach(CompletableFuture::join);
+    }
+
+    /** A refusal may stand for the withheld result of a change that took effect. */
+    @Test
+    void refusedWritesThatSharedARequest_areNotSentAgain() {
+        List<OpenFile> all = IntStream.range(0, 6)
+                .mapToObj(i -> files.open(MetroonPath.of("/" + i), CREATE))
+                .toList();
+        all.forEach(file -> file.write(0, text("x")));
+        direct.leases().evict(files.lease());
+        long before = client.requestsSent();
+        relay.hold();
+        var closes = all.stream().map(OpenFile::startClose).toList();
+        relay.release();
+        closes.forEach(CompletableFuture::join);
+
+        assertThat(client.requestsSent() - before).isEqualTo(3);
     }
 
     @Test

@@ -331,7 +331,8 @@ public final class MetroonClient implements AutoCloseable {
 
     /**
      * Executes up to 1,000 operations in order, in one request. Each succeeds or fails on its own; its {@link Outcome}
-     * says which. The future fails only if none was executed.
+     * says which. If the request is refused as a whole, all outcomes are equal; refusals of single operations never are. The future fails only
+     * if none was executed.
      */
     public CompletableFuture<List<Outcome>> batch(List<? extends Operation> operations) {
         return this.operations.batch(List.copyOf(operations)).on(executor);
