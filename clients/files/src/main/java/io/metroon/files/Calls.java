@@ -61,6 +61,11 @@ final class Calls {
                 nanoClock.getAsLong() - nanos, TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis() - millis));
     }
 
+    /** The revision for the {@linkplain io.metroon.client.Anchor.Opened#seen anchor} of a change that is made now; 0 if the cluster can't check it. */
+    long seen() {
+        return checksLateWrites ? client.revisionSeen() : 0;
+    }
+
     /** Starts, under the monitor, what this thread is going to wait for, and {@linkplain CallingThread works for it}. Call it without the monitor. */
     <F extends CompletableFuture<?>> F awaited(Supplier<F> start) {
         return CallingThread.run(() -> {

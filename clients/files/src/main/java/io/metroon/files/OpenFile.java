@@ -10,7 +10,6 @@ import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
-import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RangeLock;
 import io.metroon.client.ReadMode;
@@ -219,8 +218,9 @@ public final class OpenFile implements AutoCloseable {
                 drain();
             }
         } else {
+            MetroonPath target = pathAsOfNow();
             files.flushAll();
-            Stat unused = writeThrough(offset, from);
+            Stat unused = writeThrough(target, offset, from);
         }
     }
 
@@ -275,7 +275,7 @@ public final class OpenFile implements AutoCloseable {
     public long append(ByteBuffer from) {
         int length = from.remaining();
         grow(length);
-        return writeThrough(Operation.Write.APPEND, from).size() - length;
+        return writeThrough(path(), Operation.Write.APPEND, from).size() - length;
     }
 
     /** Counts the growth by a change that is never buffered. */
@@ -294,7 +294,14 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    private Stat writeThrough(long offset, ByteBuffer from) {
+    /** The path for a change that must not land over what others write while this client is away. Take it before the call waits. */
+    private MetroonPath pathAsOfNow() {
+        synchronized (calls.monitor) {
+            return writer().pathAsOf(calls.seen());
+        }
+    }
+
+    private Stat writeThrough(MetroonPath target, long offset, ByteBuffer from) {
         synchronized (calls.monitor) {
             files.awaitRoomToWriteThrough();
         }
@@ -307,16 +314,12 @@ public final class OpenFile implements AutoCloseable {
                 file.queue.seal(); // it can't share a request
             }
             files.throughBytes += bytes.length;
-            return file.queue
-                    .change(List.of(new Operation.Write(writer.path(), offset, ByteBuffer.wrap(bytes))))
+            return file.change(new Operation.Write(target, offset, ByteBuffer.wrap(bytes)))
                     .thenApply(outcomes -> {
                         files.throughBytes -= bytes.length;
                         MetroonException failure = Calls.failure(outcomes.get(0));
-                        // An unknown write could still land on top of a later one, and a stream must not go on behind a
-                        // gap.
-                        if (failure != null
-                                && offset != Operation.Write.APPEND
-                                && (options.sole() || failure instanceof OutcomeUnknownException)) {
+                        // A stream must not go on behind a gap.
+                        if (failure != null && offset != Operation.Write.APPEND && options.sole()) {
                             file.failed(writer.lease(), failure);
                         }
                         return outcomes;
@@ -354,8 +357,9 @@ public final class OpenFile implements AutoCloseable {
 
     private Stat resize(long size, Attributes others, Precondition condition) {
         requireRange(size, 0);
+        MetroonPath target = pathAsOfNow();
         grow(Math.max(0, size - stat().size()));
-        Stat stat = change(new Operation.SetAttributes(path(), false, others.size(size), condition));
+        Stat stat = change(new Operation.SetAttributes(target, false, others.size(size), condition));
         if (size == 0) {
             synchronized (calls.monitor) {
                 untold = null;
@@ -370,25 +374,26 @@ public final class OpenFile implements AutoCloseable {
      * Refused with {@code EEXIST} if this file has content. Needs feature level 12.
      */
     public long copyFrom(OpenFile source) {
+        MetroonPath target = pathAsOfNow();
         source.awaitWrites();
         synchronized (source.calls.monitor) {
             source.requireUsable();
         }
         grow(source.stat().size());
         drain();
-        return change(new Operation.Copy(source.path(), path())).size();
+        return change(new Operation.Copy(source.path(), target)).size();
     }
 
     /** Replaces a range by a hole, which reads as zeros. The size stays. */
     public Stat punchHole(long offset, long length) {
         requireRange(offset, length);
-        return change(new Operation.PunchHole(path(), offset, length));
+        return change(new Operation.PunchHole(pathAsOfNow(), offset, length));
     }
 
     private Stat change(Operation operation) {
         CompletableFuture<List<Outcome>> changed = calls.awaited(() -> {
             OpenHandle unused = writer();
-            return file.queue.change(List.of(operation));
+            return file.change(operation);
         });
         Outcome.Done unused = result(changed);
         return stat();
@@ -685,6 +690,11 @@ public final class OpenFile implements AutoCloseable {
 
     boolean writes() {
         return options.writes();
+    }
+
+    /** The lease under which it writes; empty if it only reads. */
+    Optional<LeaseKeeper.Held> writersLease() {
+        return Optional.ofNullable(handle).filter(held -> options.writes()).map(OpenHandle::lease);
     }
 
     /** The handle, unless there is none or its lease has ended. */

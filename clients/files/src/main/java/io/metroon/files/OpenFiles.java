@@ -552,8 +552,7 @@ public final class OpenFiles implements AutoCloseable {
             }
             return file == null
                     ? calls.client.execute(set).thenApply(done -> merge(done.entry()))
-                    : file.queue
-                            .change(List.of(set))
+                    : file.change(set)
                             .thenApply(outcomes -> merge(outcomes.get(0).entry()));
         });
         SharedFile file = open.get();

@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import io.metroon.client.Anchor;
 import io.metroon.client.Handle;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
@@ -14,6 +15,11 @@ import io.metroon.client.RangeLock;
  * @param path leads to the file wherever it is, also without a name
  */
 record OpenHandle(LeaseKeeper.Held lease, Handle id, MetroonPath path) {
+    /** The path for a change that must not land {@linkplain Anchor.Opened#seen late}. */
+    MetroonPath pathAsOf(long seen) {
+        return path.anchored(new Anchor.Opened(id, seen));
+    }
+
     Operation lock(RangeLock lock) {
         return new LeaseOperation.Lock(id, lock);
     }

@@ -5,6 +5,10 @@ import io.metroon.client.Bytes;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
+import io.metroon.client.OutcomeUnknownException;
+import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.nio.ByteBuffer;
@@ -12,6 +16,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,6 +132,29 @@ final class SharedFile implements WriteQueue.Listener {
     void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
         shown = (queue.holdsWrites() ? shown : Attributes.NONE).mtime(Instant.now());
         queue.write(handle, offset, from, length);
+    }
+
+    /** Queues a {@linkplain WriteQueue#change change}. If its outcome stays unknown and it could still land over later writes, these fail. */
+    CompletableFuture<List<Outcome>> change(Operation operation) {
+        return queue.change(List.of(operation)).thenApply(outcomes -> {
+            if (Calls.failure(outcomes.get(0)) instanceof OutcomeUnknownException unknown && overwrites(operation)) {
+                opens.stream()
+                        .flatMap(open -> open.writersLease().stream())
+                        .distinct()
+                        .forEach(lease -> queue.drop(lease, unknown));
+            }
+            return outcomes;
+        });
+    }
+
+    /** An append does not, nor a copy, which needs an empty file, nor a change under a condition. */
+    private static boolean overwrites(Operation operation) {
+        if (operation instanceof Operation.SetAttributes set) {
+            return set.attributes().size() != null && set.precondition().equals(Precondition.NONE);
+        }
+        return operation instanceof Operation.Write write
+                ? write.offset() != Operation.Write.APPEND
+                : operation instanceof Operation.PunchHole;
     }
 
     /**

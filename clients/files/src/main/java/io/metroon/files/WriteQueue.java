@@ -155,7 +155,7 @@ final class WriteQueue {
         List<Operation> operations() {
             List<Operation> operations = new ArrayList<>();
             if (writer != null) {
-                MetroonPath path = writer.path().anchored(new Anchor.Opened(writer.id(), seen));
+                MetroonPath path = writer.pathAsOf(seen);
                 for (Range range : ranges) {
                     operations.add(new Operation.Write(
                             path,
@@ -202,7 +202,7 @@ final class WriteQueue {
         if (buffer.isEmpty()) {
             bufferAge = calls.stopwatch();
             baseVersion = listener.known().contentVersion();
-            seen = calls.checksLateWrites ? calls.client.revisionSeen() : 0;
+            seen = calls.seen();
         }
         writer = handle;
         for (Range full : buffer.put(offset, from, length)) {
@@ -484,7 +484,8 @@ final class WriteQueue {
         return Arrays.binarySearch(ownVersions, contentVersion) >= 0;
     }
 
-    private void drop(LeaseKeeper.Held lease, MetroonException failure) {
+    /** Reports a loss, and drops the unsent writes of this lease. */
+    void drop(LeaseKeeper.Held lease, MetroonException failure) {
         lease.saw(failure);
         listener.failed(lease, failure);
         for (Request request : requests) {

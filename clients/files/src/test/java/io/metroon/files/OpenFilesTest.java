@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The tests move the clock and tick by hand, so nothing is sent that they don't cause. */
 class OpenFilesTest {
@@ -834,6 +835,32 @@ class OpenFilesTest {
             relay.release();
             assertThatThrownBy(file::flush).isInstanceOf(OutcomeUnknownException.class);
             assertThatThrownBy(file::close).isInstanceOf(OutcomeUnknownException.class);
+        }
+    }
+
+    /** A node that was paused may still execute it. */
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"truncate", "punchHole", "setAttributes"})
+    void cutWithoutAnAnswerInTime_stopsLaterWrites_alsoThoseThatWaitBehindIt(String call) {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)))) {
+            OpenFile file = impatient.open(A, CREATE);
+            relay.hold();
+            CompletableFuture<Boolean> ended = new CompletableFuture<>();
+            Thread unused = waiting(
+                    switch (call) {
+                        case "truncate" -> () -> file.truncate(0);
+                        case "punchHole" -> () -> file.punchHole(0, 10);
+                        default -> () -> impatient.setAttributes(file.stat().inode(), A, Attributes.NONE.size(0));
+                    },
+                    ended);
+            file.write(0, text("behind"));
+            assertThatThrownBy(ended::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+
+            assertThatThrownBy(() -> file.write(0, text("later"))).isInstanceOf(OutcomeUnknownException.class);
+            assertThatThrownBy(file::close).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(direct.readString(A)).isEmpty();
         }
     }
 

@@ -2,14 +2,24 @@ package io.metroon.fuse;
 
 import static io.metroon.fuse.Machine.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Quota;
+import io.metroon.client.RefusedException;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.embedded.NodeClock;
+import io.metroon.files.DiskCache;
+import io.metroon.files.OpenFile;
+import io.metroon.files.OpenFiles;
+import io.metroon.files.OpenOptions;
 import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.testing.Relay;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A mount is cut off for longer than its lease while it sends a program's writes. */
@@ -79,6 +90,44 @@ class CutOffWriterTest {
     void itsWrites_landIfOthersHaveOnlyMovedTheFile(int length) {
         assertThat(closeAwayWhile(length, () -> rest.rename("/f", "/g"))).isEqualTo("closed");
         assertThat(rest.readString("/g")).isEqualTo("a".repeat(length) + "\0" + "b".repeat(length));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"truncate, newer", "punchHole, newer", "write, newer", "copy, ''"})
+    void changesThatAreNeverBuffered_failLikeWrites_andLandWhenRepeated(String call, String newer) throws IOException {
+        rest.putContent("/f", "older");
+        MetroonPath source = rest.putContent("/source", "copied").path();
+        // No write is buffered near a quota.
+        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(100_000));
+        try (Relay link = new Relay(node.url());
+                MetroonClient client = MetroonClient.builder()
+                        .endpoints(link.url())
+                        .discovery(false)
+                        .build();
+                OpenFiles files = OpenFiles.over(client, OpenFiles.Settings.of("test"), DiskCache.NONE, () -> 0);
+                OpenFile from = files.open(source, OpenOptions.READ);
+                OpenFile open = files.open(MetroonPath.of("/f"), OpenOptions.WRITE)) {
+            Runnable change = switch (call) {
+                case "truncate" -> () -> open.truncate(1);
+                case "punchHole" -> () -> open.punchHole(0, 2);
+                case "write" -> () -> open.write(0, ByteBuffer.allocate(2));
+                default -> () -> open.copyFrom(from);
+            };
+            link.holdChanges();
+            CompletableFuture<Void> late = CompletableFuture.runAsync(change, task -> new Thread(task).start());
+            await().atMost(Duration.ofMinutes(1)).until(link::holds);
+            awayWhile(() -> rest.putContent("/f", newer));
+            link.release();
+
+            assertThatThrownBy(late::join)
+                    .cause()
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.code()).isEqualTo("ESTALE"));
+            assertThat(rest.readString("/f")).isEqualTo(newer);
+            change.run();
+            assertThat(rest.readString("/f")).isNotEqualTo(newer);
+        }
     }
 
     @Test

@@ -55,7 +55,7 @@ public sealed interface Anchor {
      * rights of the open. Refused with {@code EBADF} if there is no such handle or it lacks the access, and with {@code EFENCED} if
      * its lease has ended.
      *
-     * @param seen for a buffered write, the last revision that its client had seen when it took the bytes; otherwise 0. The write is refused
+     * @param seen for a change of the content, the last revision that its client had seen when it took the call; 0 for no check. The change is refused
      *     with {@code ESTALE} if the lease has since been left unrenewed for 30 s, and another client has then changed the content. Needs
      *     {@link Lease#checksLateWrites}
      */
