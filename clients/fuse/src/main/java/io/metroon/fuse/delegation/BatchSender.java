@@ -56,8 +56,11 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                         && !refused.is(ErrorCode.EKEYEXPIRED)) {
                     throw refused;
                 }
-                // The same key would get the same refusal.
-                unknown = null;
+                // The same key would get the same refusal. But a low disk refuses before the log, which says nothing of
+                // an earlier attempt.
+                if (!refused.is(ErrorCode.ENOSPC)) {
+                    unknown = null;
+                }
                 pause(refused);
             }
         }

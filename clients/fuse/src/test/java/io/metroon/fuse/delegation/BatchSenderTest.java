@@ -1,0 +1,67 @@
+package io.metroon.fuse.delegation;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.sun.net.httpserver.HttpServer;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.Operation;
+import io.metroon.client.RefusedException;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("full")
+class BatchSenderTest {
+    private static final Map<String, Integer> STATUS =
+            Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410);
+
+    @Test
+    void aBatchThatMayBeStored_keepsItsKeyWhileTheDiskIsLow() throws IOException {
+        List<String> keys = keysOfAttempts("ETIMEDOUT", "ENOSPC", "ENOSPC", "ENOSPC", "EFENCED");
+
+        assertThat(keys).hasSize(5).containsOnly(keys.get(0));
+    }
+
+    @Test
+    void aBatchThatAQuotaHasRefused_getsANewKey() throws IOException {
+        List<String> keys = keysOfAttempts("ETIMEDOUT", "EDQUOT", "EFENCED");
+
+        assertThat(keys.get(2)).isNotEqualTo(keys.get(1));
+    }
+
+    /** Sends a batch to a node that answers with these errors, the last of which is final. */
+    private static List<String> keysOfAttempts(String... errors) throws IOException {
+        List<String> keys = new CopyOnWriteArrayList<>();
+        HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        node.createContext("/v1/transactions", exchange -> {
+            try (exchange) {
+                String error = errors[keys.size()];
+                keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
+                byte[] body =
+                        "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error).getBytes(UTF_8);
+                exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
+                exchange.sendResponseHeaders(STATUS.getOrDefault(error, 500), body.length);
+                exchange.getResponseBody().write(body);
+            }
+        });
+        node.start();
+        try (MetroonClient client = MetroonClient.builder()
+                .endpoints("http://127.0.0.1:" + node.getAddress().getPort())
+                .discovery(false)
+                .build()) {
+            List<Operation> batch = List.of(new Operation.Delete("/a"), new Operation.Delete("/b"));
+            assertThatThrownBy(() -> new BatchSender(client, delay -> {}).applyAsLong(batch))
+                    .isInstanceOf(RefusedException.class);
+        } finally {
+            node.stop(0);
+        }
+        return keys;
+    }
+}
