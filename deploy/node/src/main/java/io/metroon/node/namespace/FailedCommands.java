@@ -45,12 +45,26 @@ final class FailedCommands {
     private final Suspicion suspicion;
     private final Executor background;
     private final boolean traces = Boolean.getBoolean(TRACE);
-    private volatile Failure newest = new Failure(0, 0, CompletableFuture.completedFuture(null));
+    private volatile Failure newest = new Failure(0, 0, 0, CompletableFuture.completedFuture(null));
     private @Nullable Replica<?> replica;
     private long loggedNanos = System.nanoTime() - LOG_NANOS;
 
-    /** Its revision is 0 if the doubt is that of an earlier process. */
-    private record Failure(long revision, long nanos, CompletableFuture<Void> agreed) {}
+    /**
+     * A doubt about the state.
+     *
+     * @param revision of the last failure; 0 if the doubt is that of an earlier process
+     * @param since the revision at which the doubt began; 0 if that is unknown
+     * @param agreed fails if the node stops or is quarantined first, which leaves the doubt
+     */
+    private record Failure(long revision, long since, long nanos, CompletableFuture<Void> agreed) {
+        Failure(long revision, long since) {
+            this(revision, since, System.nanoTime(), new CompletableFuture<>());
+        }
+
+        boolean isConfirmed() {
+            return agreed.isDone() && !agreed.isCompletedExceptionally();
+        }
+    }
 
     /**
      * Reads the operator's list, which may be empty.
@@ -61,7 +75,7 @@ final class FailedCommands {
         this.suspicion = suspicion;
         this.background = background;
         if (suspicion.isInDoubt()) {
-            newest = new Failure(0, System.nanoTime(), new CompletableFuture<>());
+            newest = new Failure(0, 0);
         }
         if (!revisions.matches("([0-9]{1,18}(,[0-9]{1,18})*)?")) {
             throw new IllegalArgumentException(
@@ -101,15 +115,15 @@ final class FailedCommands {
 
     private synchronized void failed(long revision) {
         suspicion.doubt();
-        newest = new Failure(revision, System.nanoTime(), new CompletableFuture<>());
+        newest = new Failure(revision, Math.min(revision, doubtedFrom()));
         compare();
     }
 
     /** The state was rebuilt, and the quarantine ends. A command may have failed again meanwhile, so states are compared again. */
     synchronized void rebuilt() {
         suspicion.rebuilt();
-        if (suspicion.isInDoubt()) {
-            newest = new Failure(newest.revision(), System.nanoTime(), new CompletableFuture<>());
+        if (isInDoubt() || suspicion.isInDoubt()) {
+            newest = new Failure(newest.revision(), newest.since());
             compare();
         }
     }
@@ -151,7 +165,13 @@ final class FailedCommands {
 
     /** Whether this node doesn't know yet if the others failed too. */
     boolean isInDoubt() {
-        return !newest.agreed().isDone();
+        return !newest.isConfirmed();
+    }
+
+    /** The first revision whose state is in doubt: 0 if that is unknown, {@link Long#MAX_VALUE} if none is. */
+    long doubtedFrom() {
+        Failure last = newest;
+        return last.isConfirmed() ? Long.MAX_VALUE : last.since();
     }
 
     /**
@@ -162,7 +182,7 @@ final class FailedCommands {
     <T> CompletableFuture<T> confirmed(
             Supplier<CompletableFuture<T>> request, Duration timeout, ServiceException.Kind otherwise) {
         Failure before = newest;
-        boolean settled = before.agreed().isDone();
+        boolean settled = before.isConfirmed();
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         return request.get().thenCompose(answer -> {
             Failure last = newest;
@@ -193,7 +213,7 @@ final class FailedCommands {
     /** Alarms for the operator, a sentence each. */
     List<String> alarms() {
         Failure last = newest;
-        if (!last.agreed().isDone()) {
+        if (!last.isConfirmed()) {
             return List.of(doubt(last));
         }
         return last.revision() == 0 || System.nanoTime() - last.nanos() > ALARM_NANOS
