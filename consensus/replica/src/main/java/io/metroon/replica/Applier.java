@@ -86,6 +86,16 @@ final class Applier<R> {
         return machine.report();
     }
 
+    /** See {@link StateMachine#failedSlot}; on any lane. */
+    long failedSlot() {
+        return machine.failedSlot();
+    }
+
+    /** See {@link StateMachine#doubtedFrom}; on any lane. */
+    long doubtedFrom() {
+        return machine.doubtedFrom();
+    }
+
     /** See {@link StateMachine#foundWrong}. */
     void foundWrong() {
         machine.foundWrong();

@@ -213,7 +213,7 @@ public final class Replica<R> {
     // ---- snapshots ----
 
     /**
-     * Writes a snapshot of the state as it is now.
+     * Writes a snapshot of the state as it is now. Refused while that is wrong or in doubt.
      *
      * @return the snapshot, pinned: unpin it when done; completes on the snapshot lane
      */
@@ -301,6 +301,16 @@ public final class Replica<R> {
     /** Whether the state here was found to be wrong: what is read from it must not be given to anybody. */
     public boolean isQuarantined() {
         return loop.isQuarantined();
+    }
+
+    /** Whether a failed command may have left the state wrong. Ask after reading from the state, and before acting on that. */
+    public boolean isInDoubt() {
+        return doubtedFrom() != Long.MAX_VALUE;
+    }
+
+    /** The first slot whose state is in doubt: see {@link StateMachine#doubtedFrom}. */
+    public long doubtedFrom() {
+        return loop.doubtedFrom();
     }
 
     /**

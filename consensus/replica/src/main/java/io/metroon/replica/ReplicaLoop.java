@@ -191,6 +191,10 @@ final class ReplicaLoop<R> {
         return !health.quarantined().isEmpty();
     }
 
+    long doubtedFrom() {
+        return applier.doubtedFrom();
+    }
+
     NodeHealth<R> health() {
         return health;
     }

@@ -182,6 +182,10 @@ final class Snapshots<R> {
             if (isUnfit()) {
                 taken.completeExceptionally(new ReplicaException(
                         ReplicaException.Kind.UNAVAILABLE, "the state of this node is wrong and is being rebuilt"));
+            } else if (applier.doubtedFrom() <= applier.slot()) {
+                taken.completeExceptionally(new ReplicaException(
+                        ReplicaException.Kind.UNAVAILABLE,
+                        "the state of this node is in doubt after a failed command; ask another node"));
             } else if (applier.epoch().startsAfter() > applier.slot()) {
                 taken.completeExceptionally(new ReplicaException(
                         ReplicaException.Kind.UNAVAILABLE, "this node has not caught up with the cluster yet"));

@@ -56,10 +56,20 @@ public interface StateMachine<R> {
 
     /**
      * The last slot whose command failed unexpectedly, and was refused; 0 for none. Replicas compare their states there at once: see
-     * {@link Replica#agreement}.
+     * {@link Replica#agreement}. On any thread.
      */
     default long failedSlot() {
         return 0;
+    }
+
+    /**
+     * The first slot whose state is in doubt: a command failed there, perhaps only on this node, and no {@link Replica#agreement} has
+     * confirmed the state since. It changes before such a state can be read. On any thread.
+     *
+     * @return {@link Long#MAX_VALUE} if there is no doubt; 0 if the slot is unknown
+     */
+    default long doubtedFrom() {
+        return Long.MAX_VALUE;
     }
 
     /** A majority has another state. Until {@link #rebuilt}, a restart must not continue with this one, however the process ends. */

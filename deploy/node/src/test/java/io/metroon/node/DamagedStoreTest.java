@@ -3,12 +3,14 @@ package io.metroon.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.mapdb.MapDbRunFiles;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.SavedState;
 import io.metroon.namespace.store.StateHeader;
 import io.metroon.namespace.store.Table;
+import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.replica.health.StateChecksum;
@@ -281,6 +283,61 @@ class DamagedStoreTest {
 
         assertThat(firstAnswer(first, "/v1/fs/missed")).isEqualTo(200);
         soon.until(() -> Files.notExists(first.data().resolve("store-doubt")));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
+    void aNodeInDoubt_givesNoBackup() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = cluster.get(0);
+        startIntoDoubt(first, createWithoutFirst(cluster));
+        soon.until(() -> nodes.send(cluster.get(1), "GET", "/v1/backup").statusCode() == 200);
+
+        HttpResponse<String> backup = nodes.send(first, "GET", "/v1/backup");
+
+        assertThat(backup.statusCode()).isEqualTo(503);
+        assertThat(backup.body()).contains("in doubt");
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
+    void aNodeInDoubt_deletesNoChunk_untilItsStateIsConfirmed() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = cluster.get(0);
+        startIntoDoubt(first, createWithoutFirst(cluster));
+        stopNewest();
+        stopNewest();
+        // Unknown here and past its deadline, as the chunk of a failed write is after a while.
+        Path chunk = Files.createDirectories(first.data().resolve("content/00"))
+                .resolve(new Chunk(new byte[Chunk.HASH_BYTES], 1, 1).name());
+        Files.write(chunk, new byte[21]);
+
+        deployed.add(nodes.deploy(first));
+
+        Awaitility.await().during(5, TimeUnit.SECONDS).until(() -> Files.exists(chunk));
+        deployed.add(nodes.deploy(cluster.get(1)));
+        soon.until(() -> Files.notExists(chunk));
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
+    void aLeaderInDoubt_leavesTheArchiveToANodeThatAppliedTheCommand(@TempDir Path location) throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        String revision = createWithoutFirst(cluster);
+        NodeConfig first = cluster.get(0).withArchive(new ArchiveSettings(location.toString(), 1, 0, 0, 0));
+        startIntoDoubt(first, revision);
+
+        soon.until(() -> {
+            nodes.send(cluster.get(1), "POST", "/v1/cluster/leader", "{\"node\":1}");
+            return status(first).contains("\"role\":\"leader\"");
+        });
+
+        Awaitility.await()
+                .during(3, TimeUnit.SECONDS)
+                .untilAsserted(() -> assertThat(location).isEmptyDirectory());
     }
 
     @Test

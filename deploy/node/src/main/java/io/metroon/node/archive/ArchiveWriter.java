@@ -102,6 +102,11 @@ final class ArchiveWriter {
         /** Returns when this node has applied everything that the cluster had chosen at the call. Blocks. */
         void catchUp() throws IOException;
 
+        /** The first revision that may be wrong here; {@link Long#MAX_VALUE} for none. Ask after reading what is to be archived. */
+        default long doubtedFrom() {
+            return Long.MAX_VALUE;
+        }
+
         /** The bytes of a chunk; empty if no copy is left. Blocks. */
         Optional<byte[]> read(Chunk chunk) throws IOException;
 
@@ -282,6 +287,7 @@ final class ArchiveWriter {
             return null;
         }
         source.catchUp();
+        requireConfirmed(namespace.revision());
         Archive next = archive.branch();
         histories = next.history();
         LOG.error(
@@ -289,6 +295,12 @@ final class ArchiveWriter {
                 histories,
                 namespace.revision());
         return continueWith(next, "", next.catalog());
+    }
+
+    private void requireConfirmed(long revision) throws IOException {
+        if (revision >= source.doubtedFrom()) {
+            throw new IOException("the state of this node is in doubt after a failed command");
+        }
     }
 
     private Catalog continueWith(Archive history, String signed, Catalog known) throws IOException {
@@ -332,12 +344,12 @@ final class ArchiveWriter {
             sign(known.logEnd());
         }
         long applied = namespace.revision();
-        List<ArchivedEntry> batch = tail.after(known.logEnd(), SEGMENT_BYTES);
+        List<ArchivedEntry> batch = confirmedAfter(known.logEnd());
         while (!batch.isEmpty() && batch.get(0).revision() <= applied) {
             List<ArchivedEntry> complete = withChunks(batch);
             if (complete.isEmpty()) {
                 // A gap, rather than revisions that can't be read.
-                batch = tail.after(batch.get(0).revision(), SEGMENT_BYTES);
+                batch = confirmedAfter(batch.get(0).revision());
                 continue;
             }
             Segment segment = archive.append(complete);
@@ -349,8 +361,15 @@ final class ArchiveWriter {
                 return;
             }
             sign(segment.last());
-            batch = tail.after(segment.last(), SEGMENT_BYTES);
+            batch = confirmedAfter(segment.last());
         }
+    }
+
+    /** The entries of the next segment. A command that failed here is noted as an empty entry, though others may have applied it. */
+    private List<ArchivedEntry> confirmedAfter(long revision) {
+        List<ArchivedEntry> batch = tail.after(revision, SEGMENT_BYTES);
+        long doubtedFrom = source.doubtedFrom();
+        return batch.stream().takeWhile(entry -> entry.revision() < doubtedFrom).toList();
     }
 
     private void sign(long revision) throws IOException {
@@ -536,6 +555,7 @@ final class ArchiveWriter {
         long timeMillis = source.nowMillis();
         Base base;
         try (hold) {
+            requireConfirmed(state.revision());
             base = history.writeParts(state, timeMillis, () -> stopped);
             if (!refers(history)) {
                 copyChunks(base, history);

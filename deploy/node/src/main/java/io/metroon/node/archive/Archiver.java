@@ -133,14 +133,18 @@ public final class Archiver implements AutoCloseable {
         if (!content.leads() || serving.isQuarantined() || namespace.revision() == 0 || mustSwitch()) {
             writer().ifPresent(ArchiveWriter::stop);
             writer = null;
-        } else if (writer == null
-                || writer.hasWork()
-                || System.nanoTime() - steppedNanos >= TimeUnit.SECONDS.toNanos(settings.flushSeconds())) {
+        } else if (!serving.isInDoubt() && isStepDue()) {
+            // Most doubts end at once, so the writer stays, and with it a base that may have taken hours.
             ArchiveWriter leading = writer().orElseGet(() -> newWriter(serving));
             writer = leading;
             steppedNanos = System.nanoTime();
             leading.step();
         }
+    }
+
+    private boolean isStepDue() {
+        return writer().map(ArchiveWriter::hasWork).orElse(true)
+                || System.nanoTime() - steppedNanos >= TimeUnit.SECONDS.toNanos(settings.flushSeconds());
     }
 
     /** Whether the plain archive has ended, and its writer is still there or the keys are not. */
@@ -188,6 +192,11 @@ public final class Archiver implements AutoCloseable {
             } catch (ExecutionException e) {
                 throw new IOException("this node can't confirm that it is up to date", e);
             }
+        }
+
+        @Override
+        public long doubtedFrom() {
+            return replica.doubtedFrom();
         }
 
         @Override

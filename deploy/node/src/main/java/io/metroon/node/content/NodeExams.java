@@ -158,7 +158,7 @@ final class NodeExams {
         try {
             for (long began = System.nanoTime(); !replica.catchUp() || !replica.isTrusted(); ) {
                 if (System.nanoTime() - began > CATCH_UP.toNanos()) {
-                    return "is not up to date, or is quarantined";
+                    return "is not up to date, is in doubt, or is quarantined";
                 }
                 LockSupport.parkNanos(CATCH_UP.toNanos() / 50);
             }

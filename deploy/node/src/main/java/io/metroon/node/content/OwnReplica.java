@@ -80,9 +80,10 @@ final class OwnReplica {
         return opened().filter(open -> open.status().room() != DiskSpace.AMPLE).isPresent();
     }
 
-    /** A wrong state may lack chunks of a file. */
+    /** A state that is wrong or in doubt may lack chunks of a file. */
     boolean isTrusted() {
-        return opened().filter(open -> !open.isQuarantined()).isPresent();
+        return opened().filter(open -> !open.isQuarantined() && !open.isInDoubt())
+                .isPresent();
     }
 
     /** Whether this node has been up to date since its start. Before, its state may not even name the bucket. */

@@ -516,6 +516,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     @Override
+    public long doubtedFrom() {
+        return failures.doubtedFrom();
+    }
+
+    @Override
     public void foundWrong() {
         suspicion.foundWrong();
     }

@@ -59,6 +59,7 @@ class ArchiveTest implements ArchiveWriter.Source {
     private int writesLeft = Integer.MAX_VALUE;
     private int reads;
     private long skewMillis;
+    private long doubtedFrom = Long.MAX_VALUE;
     private String locked = "";
     private Optional<String> bucket = Optional.empty();
     private Archive archive;
@@ -109,6 +110,34 @@ class ArchiveTest implements ArchiveWriter.Source {
                 .filteredOn(segment -> segment.first() == 2)
                 .hasSize(2);
         requireExact(3);
+    }
+
+    @Test
+    void whatIsInDoubt_isArchivedOnlyOnceItIsConfirmed() throws IOException {
+        put("/a", 1);
+        doubtedFrom = namespace.revision() + 1;
+        put("/b", 1);
+        passHours(25);
+
+        settle();
+        writer.flush();
+
+        assertThat(archive.catalog().newest()).isEqualTo(doubtedFrom - 1);
+        doubtedFrom = Long.MAX_VALUE;
+        settle();
+        requireExact(namespace.revision());
+    }
+
+    @Test
+    void aNodeInDoubt_beginsNoHistory() throws IOException {
+        put("/a", 1);
+        ArchivedEntry own = tail.after(0, 1).get(0);
+        archive.append(List.of(new ArchivedEntry(own.revision(), nowMillis, own.digest() + 1, true, own.command())));
+        doubtedFrom = own.revision();
+
+        leader(0).step();
+
+        assertThat(archive.claim(cluster, epoch)).isEqualTo(1);
     }
 
     @Test
@@ -333,6 +362,11 @@ class ArchiveTest implements ArchiveWriter.Source {
     @Override
     public long epoch() {
         return epoch;
+    }
+
+    @Override
+    public long doubtedFrom() {
+        return doubtedFrom;
     }
 
     @Override
