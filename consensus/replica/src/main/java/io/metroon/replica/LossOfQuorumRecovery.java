@@ -21,6 +21,7 @@ import io.metroon.replica.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -44,6 +45,7 @@ public final class LossOfQuorumRecovery {
     private final Disk disk;
     private final LogSettings settings;
     private final Meta meta;
+    private final List<String> caveats;
 
     /**
      * The consequences of continuing with this survivor.
@@ -57,7 +59,8 @@ public final class LossOfQuorumRecovery {
     public record Assessment(
             EpochConfig epoch, long certainUpTo, long keptUpTo, List<Long> dropped, List<String> givesUp) {}
 
-    private LossOfQuorumRecovery(Disk disk, LogSettings settings, Meta meta) {
+    private LossOfQuorumRecovery(Disk disk, LogSettings settings, Meta meta, List<String> caveats) {
+        this.caveats = List.copyOf(caveats);
         this.disk = disk;
         this.settings = settings;
         this.meta = meta;
@@ -77,12 +80,23 @@ public final class LossOfQuorumRecovery {
      * @throws IOException naming what is wrong with the directory
      */
     public static LossOfQuorumRecovery of(Disk disk, LogSettings settings) throws IOException {
-        return new LossOfQuorumRecovery(disk, settings, MetaFile.load(disk).meta());
+        return of(disk, settings, List.of());
+    }
+
+    /**
+     * Opens the data directory of a survivor about which the caller knows more than its log tells.
+     *
+     * @param caveats further sentences for {@link Assessment#givesUp}
+     * @throws IOException naming what is wrong with the directory
+     */
+    public static LossOfQuorumRecovery of(Disk disk, LogSettings settings, List<String> caveats) throws IOException {
+        return new LossOfQuorumRecovery(disk, settings, MetaFile.load(disk).meta(), caveats);
     }
 
     /**
      * Writes the newest state that the survivor's state machine keeps on its own disk as a snapshot: only those and the log are
-     * read here.
+     * read here. If the state is {@linkplain StateMachine#doubtedFrom in doubt}, it writes the oldest checkpoint instead, if there is one,
+     * so that as much as possible is applied again from the log.
      *
      * @param machine as it is on the disk
      */
@@ -92,8 +106,16 @@ public final class LossOfQuorumRecovery {
                 SnapshotStore.open(disk, SNAPSHOTS, meta.identity().cluster());
         Applier<R> applier = new Applier<>(machine, ReplicaSettings.DEFAULT, Observer.NONE, meta.initial());
         long written = store.newestWhole().map(SnapshotStore.Snapshot::slot).orElse(0L);
-        if (applier.resume(written + 1)) {
-            Applier.Content state = applier.freeze();
+        Optional<Applier.Content> base;
+        if (machine.doubtedFrom() != Long.MAX_VALUE) {
+            base = applier.kept().stream()
+                    .min(Comparator.comparingLong(Applier.Content::slot))
+                    .filter(oldest -> oldest.slot() > written);
+        } else {
+            base = applier.resume(written + 1) ? Optional.of(applier.freeze()) : Optional.empty();
+        }
+        if (base.isPresent()) {
+            Applier.Content state = base.get();
             store.write(state.slot(), state.runningHash(), state.epoch(), state::writeTo);
         }
     }
@@ -159,7 +181,7 @@ public final class LossOfQuorumRecovery {
                         || EpochConfigCodec.decode(entry.payload()).epoch() <= config.epoch());
     }
 
-    private static List<String> givesUp(long certain, long kept, List<Long> dropped) {
+    private List<String> givesUp(long certain, long kept, List<Long> dropped) {
         List<String> givesUp = new ArrayList<>();
         givesUp.add("whatever only the lost members held: every change after slot " + kept
                 + ", even if a client was told that it succeeded");
@@ -171,6 +193,7 @@ public final class LossOfQuorumRecovery {
             givesUp.add("the votes held here for the slots " + dropped
                     + ", which follow a missing one or a change of members");
         }
+        givesUp.addAll(caveats);
         givesUp.add("all other members: their old data directories must never run again");
         return givesUp;
     }

@@ -11,7 +11,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 
 /** Continues with one node of a local cluster. The directories of all others are renamed to {@code node-N.lost}. */
@@ -51,6 +53,7 @@ public final class LocalQuorumRecovery implements QuorumRecovery {
                 .orElseThrow(() -> LocalClusterException.refused(
                         "ENODATA", "no node's directory is left in " + directory.display() + ": restore a backup"));
         List<Survivor> survivors = new ArrayList<>();
+        Set<Integer> suspect = new HashSet<>();
         int voters = 0;
         for (ClusterFile.Node node : cluster.nodes()) {
             if (membership.nonMembers().contains(node) || membership.wiped().contains(node)) {
@@ -58,10 +61,13 @@ public final class LocalQuorumRecovery implements QuorumRecovery {
             }
             NodeDirectory home = NodeDirectory.of(directory.path(), node.id());
             try {
-                survivors.add(new SurvivingNode(home)
-                        .assess(() -> Files.exists(home.config())
-                                ? NodeConfigFile.read(home.config()).content()
-                                : ContentSettings.DEFAULT));
+                SurvivingNode surviving = new SurvivingNode(home);
+                if (surviving.suspicion().isInDoubt()) {
+                    suspect.add(node.id());
+                }
+                survivors.add(surviving.assess(() -> Files.exists(home.config())
+                        ? NodeConfigFile.read(home.config()).content()
+                        : ContentSettings.DEFAULT));
                 voters += epoch.isVoter(node.id()) ? 1 : 0;
             } catch (StoreRefusedException e) {
                 // A node that lacks only what others can supply can vote once they run.
@@ -81,6 +87,7 @@ public final class LocalQuorumRecovery implements QuorumRecovery {
         survivors.sort(Comparator.comparingLong(
                         (Survivor survivor) -> survivor.assessment().epoch().epoch())
                 .thenComparingLong(survivor -> survivor.assessment().keptUpTo())
+                .thenComparing(survivor -> !suspect.contains(survivor.node()))
                 .thenComparing(survivor -> survivor.content().unchecked().isEmpty())
                 .thenComparingLong(survivor -> -survivor.content().chunks())
                 .reversed());

@@ -15,6 +15,7 @@ import io.metroon.node.damage.LossList;
 import io.metroon.node.disk.DiskMark;
 import io.metroon.node.namespace.KeptNamespaces;
 import io.metroon.node.namespace.ReplicatedNamespace;
+import io.metroon.node.namespace.Suspicion;
 import io.metroon.replica.LossOfQuorumRecovery;
 import io.metroon.replica.LossOfQuorumRecovery.Assessment;
 import io.metroon.replica.disk.RealDisk;
@@ -96,17 +97,38 @@ record SurvivingNode(NodeDirectory home) {
     /** Begins an epoch with this node as its only member, after a {@link RevisionJump}. */
     EpochConfig proceed(Assessment agreed) throws IOException {
         EpochConfig alone = locked(survivor -> {
-            // Its newest state is a snapshot now. Any other may lack an entry that takes effect with the new epoch.
+            // The state to continue with is a snapshot now. Any other may lack an entry that takes effect with the new
+            // epoch.
             home.deleteStore();
             try (ScratchNamespace scratch = new ScratchNamespace(home.store())) {
-                return survivor.proceed(
+                EpochConfig begun = survivor.proceed(
                         agreed,
                         new ReplicatedNamespace(scratch.namespace(), Runnable::run, nanos -> {}),
                         RevisionJump.after(agreed.keptUpTo() + 1, Instant.now()));
+                suspicion().accepted();
+                return begun;
             }
         });
         new DirectoryMark(home).write();
         return alone;
+    }
+
+    /** What speaks against its state. */
+    Suspicion suspicion() throws IOException {
+        return new Suspicion(new RealDisk(home.root()));
+    }
+
+    private List<String> caveats() throws IOException {
+        Suspicion suspicion = suspicion();
+        if (!suspicion.isInDoubt()) {
+            return List.of();
+        }
+        String finding = suspicion.isWrong()
+                ? "the state of this node was found to be wrong"
+                : "the state of this node may be wrong, and no majority has confirmed it";
+        return List.of(
+                "perhaps earlier changes: " + finding
+                        + ". It is rebuilt from the log and an earlier state, which may be wrong too, so prefer another survivor");
     }
 
     private interface Work<T> {
@@ -117,7 +139,7 @@ record SurvivingNode(NodeDirectory home) {
         DirectoryLock lock = DirectoryLock.take(home.lock());
         try {
             KeptNamespaces.writeSnapshot(home);
-            return work.with(LossOfQuorumRecovery.of(new RealDisk(home.root()), LogSettings.DEFAULT));
+            return work.with(LossOfQuorumRecovery.of(new RealDisk(home.root()), LogSettings.DEFAULT, caveats()));
         } finally {
             lock.close();
         }

@@ -31,18 +31,20 @@ public final class KeptNamespaces implements KeptStates {
     }
 
     /**
-     * Writes the newest state of a stopped node as a snapshot, for {@link LossOfQuorumRecovery}.
+     * Writes the state with which a stopped node would continue as a snapshot: see {@link LossOfQuorumRecovery#writeKeptState}.
      *
      * @throws IOException if the disk fails
      */
     public static void writeSnapshot(NodeDirectory home) throws IOException {
+        RealDisk disk = new RealDisk(home.root());
+        Suspicion suspicion = new Suspicion(disk);
         MapDbRunFiles files = MapDbRunFiles.open(home.store(), NoSpaceException::isCauseOf, damage -> {});
         files.hold();
         NamespaceStore store = new NamespaceStore(files, Runnable::run, Long.MAX_VALUE);
         Namespace namespace = new Namespace(store, Limits.DEFAULT);
         try {
             LossOfQuorumRecovery.writeKeptState(
-                    new RealDisk(home.root()), new ReplicatedNamespace(namespace, Runnable::run, nanos -> {}));
+                    disk, new ReplicatedNamespace(namespace, Runnable::run, nanos -> {}, suspicion));
         } finally {
             namespace.closeUnsaved();
         }

@@ -36,7 +36,7 @@ public final class Suspicion {
     }
 
     /** Whether the state must answer nothing until a majority has the same. */
-    boolean isInDoubt() {
+    public boolean isInDoubt() {
         return doubt || wrong;
     }
 
@@ -65,6 +65,12 @@ public final class Suspicion {
             doubt();
             wrong = record(WRONG, true, false);
         }
+    }
+
+    /** The node continues alone after a lost quorum, so its state is right by definition. */
+    public synchronized void accepted() {
+        rebuilt();
+        confirmed();
     }
 
     synchronized void rebuilt() {
