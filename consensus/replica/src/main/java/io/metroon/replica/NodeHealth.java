@@ -48,6 +48,7 @@ final class NodeHealth<R> {
     private volatile List<String> alarms = List.of();
     private volatile String damage = "";
     private volatile Map<Integer, HealthReports.Dated> machines = Map.of();
+    private volatile long secondedSlot;
     private String setBack = "";
     private String shortOfSpace = "";
     private String waiting = "";
@@ -110,6 +111,14 @@ final class NodeHealth<R> {
         Map<Integer, MachineReport> current = new HashMap<>();
         machines.forEach((node, dated) -> current.put(node, dated.at(now)));
         return current;
+    }
+
+    /**
+     * Whether this node's state at a slot is in doubt, and no other member backs it. Two nodes hardly fail alike by chance, so the
+     * cause is then the code, and a third would reach the same state by itself.
+     */
+    boolean isAloneInDoubt(long slot) {
+        return slot >= applier.doubtedFrom() && Math.min(slot, Math.max(1, applier.failedSlot())) > secondedSlot;
     }
 
     StateRebuilder<R> rebuilder() {
@@ -303,6 +312,7 @@ final class NodeHealth<R> {
 
     private void compare(int node, StateChecksum mark) {
         comparison.add(node, mark, members()).ifPresent(this::differs);
+        secondedSlot = comparison.secondedSlot();
         settleAgreements();
         updateAlarms();
     }
@@ -347,6 +357,7 @@ final class NodeHealth<R> {
         quarantined = setBack;
         reports.quarantined(!setBack.isEmpty());
         comparison.forgetOwn();
+        secondedSlot = 0;
         updateAlarms();
         passed(marks);
         if (quarantined.isEmpty()) {

@@ -11,16 +11,24 @@ import java.io.UncheckedIOException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Answers peers that fetch a snapshot. Unless the store has one, the chunks are made from a state as they are asked for. Their manifest
  * takes a pass over the state, which lasts minutes for a large one; meanwhile the peer is told to wait. On the loop; disk work runs on
  * the snapshot lane.
+ *
+ * <p>A state that this node alone vouches for after a failed command is withheld, since its copy would confirm it against a member that
+ * applied the command. Only the manifest is withheld: the peer checks each chunk against one.
  */
 final class SnapshotServer {
     /** Less than a fetch waits before it asks another node. */
     private static final int BUSY_TICKS = 40;
+
+    /** A fetch asks each member again within this time. */
+    private static final long ASKS_AGAIN_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     /** After an empty answer, the peer asks another node. */
     private static final byte[] NOTHING = {};
@@ -37,6 +45,9 @@ final class SnapshotServer {
 
     /** The state that each peer fetches; on the snapshot lane. */
     private final Map<Integer, Offer> offers = new TreeMap<>();
+
+    /** When each peer was last refused because of a doubt, by the monotonic clock; on the snapshot lane. */
+    private final Map<Integer, Long> refused = new TreeMap<>();
 
     private int ticksSinceAnswer;
 
@@ -121,8 +132,13 @@ final class SnapshotServer {
                 Optional<Applier.Content> now =
                         snapshots.isUnfit() || !applier.hasState() ? Optional.empty() : Optional.of(applier.freeze());
                 environment.snapshotLane().execute(() -> {
+                    boolean withheld =
+                            now.filter(content -> !mayGive(content.slot())).isPresent();
                     now.ifPresent(content -> offerUnlessOffered(peer, slot, content));
                     answer(peer, new SnapshotMessage.ManifestReply(slot, manifest(peer, slot)));
+                    if (withheld) {
+                        refused.put(peer, environment.clock().monotonicNanos());
+                    }
                 });
             });
         });
@@ -132,11 +148,25 @@ final class SnapshotServer {
     private void offerUnlessOffered(int peer, long from, Applier.Content content) {
         Offer offer = new Offer(content);
         Offer known = offers.get(peer);
-        if (known != null && known.content.slot() >= from) {
+        if (!mayGive(content.slot())
+                || (known != null && known.content.slot() >= from && mayGive(known.content.slot()))) {
             offer.close();
         } else {
             replace(peer, offer);
         }
+    }
+
+    private boolean mayGive(long slot) {
+        return !loop.health().isAloneInDoubt(slot) || isLastState();
+    }
+
+    /** Whether all other members ask for a state in vain. None can then contradict this node, and the doubt can't end without them. */
+    private boolean isLastState() {
+        int self = loop.meta().identity().node();
+        long now = environment.clock().monotonicNanos();
+        refused.values().removeIf(nanos -> now - nanos > ASKS_AGAIN_NANOS);
+        return loop.epoch().members().stream()
+                .allMatch(member -> member.node() == self || refused.containsKey(member.node()));
     }
 
     private Offer replace(int peer, Offer offer) {
@@ -145,11 +175,13 @@ final class SnapshotServer {
     }
 
     private byte[] manifest(int peer, long slot) {
-        return store.newest()
-                .filter(snapshot -> snapshot.slot() >= slot)
+        LongPredicate fits = at -> at >= slot && mayGive(at);
+        return store.newestFirst().stream()
+                .filter(snapshot -> fits.test(snapshot.slot()))
+                .findFirst()
                 .map(snapshot -> snapshot.manifest().encode())
                 .orElseGet(() -> ofState(() -> {
-                    Offer offer = offer(peer, slot, Long.MAX_VALUE);
+                    Offer offer = offer(peer, fits);
                     return offer == null ? NOTHING : offer.manifest();
                 }));
     }
@@ -168,7 +200,7 @@ final class SnapshotServer {
         Optional<Snapshot> stored = store.at(slot);
         if (stored.isEmpty()) {
             return ofState(() -> {
-                Offer offer = offer(peer, slot, slot);
+                Offer offer = offer(peer, at -> at == slot);
                 return offer == null ? NOTHING : offer.chunks.chunk(number);
             });
         }
@@ -182,14 +214,14 @@ final class SnapshotServer {
         }
     }
 
-    /** The state between two slots that the peer already fetches, or else the newest kept one. */
-    private @Nullable Offer offer(int peer, long from, long to) throws IOException {
+    /** The state at one of these slots that the peer already fetches, or else the newest kept one. */
+    private @Nullable Offer offer(int peer, LongPredicate slots) throws IOException {
         Offer known = offers.get(peer);
-        if (known != null && from <= known.content.slot() && known.content.slot() <= to) {
+        if (known != null && slots.test(known.content.slot())) {
             return known;
         }
         return applier.kept().stream()
-                .filter(kept -> from <= kept.slot() && kept.slot() <= to)
+                .filter(kept -> slots.test(kept.slot()))
                 .findFirst()
                 .map(kept -> replace(peer, new Offer(kept)))
                 .orElse(null);

@@ -24,6 +24,7 @@ final class StateComparison {
     private final Map<Integer, TreeMap<Long, Hash128>> marks = new HashMap<>();
     private final Map<Integer, StateDifference> open = new TreeMap<>();
     private long agreedSlot;
+    private long sharedSlot;
 
     StateComparison(int self) {
         this.self = self;
@@ -34,6 +35,11 @@ final class StateComparison {
         return agreedSlot;
     }
 
+    /** The newest slot at which another member had the state of this replica; 0 for none, and while any is known to differ. */
+    long secondedSlot() {
+        return open.isEmpty() ? sharedSlot : 0;
+    }
+
     /** The newest difference to each node whose newest common checksum differs. */
     Map<Integer, StateDifference> open() {
         return open;
@@ -42,6 +48,7 @@ final class StateComparison {
     /** Forgets this replica's own checksums, since its state was rebuilt. */
     void forgetOwn() {
         marks.remove(self);
+        sharedSlot = 0;
         open.clear();
     }
 
@@ -77,6 +84,9 @@ final class StateComparison {
                 .findAny();
         if (common.filter(own::equals).isPresent()) {
             agreedSlot = Math.max(agreedSlot, slot);
+        }
+        if (counts.getOrDefault(own, 0) > 1) {
+            sharedSlot = Math.max(sharedSlot, slot);
         }
         if (differing.isEmpty()) {
             return Optional.empty();

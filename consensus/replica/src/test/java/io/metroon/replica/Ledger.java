@@ -20,6 +20,8 @@ final class Ledger implements StateMachine<Long> {
     private final List<String> commands = new ArrayList<>();
     private final Optional<KeptStates> states;
     private long slot;
+    private String failing = "";
+    private volatile long failedSlot;
 
     Ledger() {
         this(Optional.empty());
@@ -44,8 +46,29 @@ final class Ledger implements StateMachine<Long> {
             throw new IllegalStateException("a command that this state machine can't apply");
         }
         slot = at;
-        commands.add(new String(command, StandardCharsets.UTF_8));
+        String text = new String(command, StandardCharsets.UTF_8);
+        if (!failing.isEmpty() && failing.equals(text)) {
+            failedSlot = at;
+        } else {
+            commands.add(text);
+        }
         return (long) commands.size();
+    }
+
+    /** Makes a command fail, after which the state stays in doubt. */
+    synchronized Ledger failing(String command) {
+        failing = command;
+        return this;
+    }
+
+    @Override
+    public long failedSlot() {
+        return failedSlot;
+    }
+
+    @Override
+    public long doubtedFrom() {
+        return failedSlot == 0 ? Long.MAX_VALUE : failedSlot;
     }
 
     @Override

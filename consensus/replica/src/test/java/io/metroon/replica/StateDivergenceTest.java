@@ -4,11 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.consensus.epoch.MembershipChange;
+import io.metroon.replica.health.StateChecksum;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -108,6 +112,78 @@ class StateDivergenceTest {
             propose(again, 150, 300);
             awaitAgreement(cluster, 3);
         }
+    }
+
+    /** Applies commands until no running node has the beginning of the log to offer. */
+    private static void outrunTheLog(LiveCluster cluster, int... running) {
+        propose(cluster.node(1), 0, 400);
+        for (int node : running) {
+            await().atMost(SETTLE)
+                    .until(() -> cluster.node(node).replica.status().snapshotSlot() > 300);
+        }
+    }
+
+    @Test
+    void aStateInDoubt_isNotCopiedToAPeer_whileAnotherMemberMayHaveTheRightOne(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(50))) {
+            cluster.start(1, new Ledger().failing("c5"));
+            cluster.start(2);
+            outrunTheLog(cluster, 1, 2);
+            cluster.stop(2);
+
+            LiveCluster.Live late = cluster.start(3);
+
+            await().atMost(SETTLE).until(() -> late.replica.status().fetch() >= 0 || late.replica.applied() > 0);
+            await().during(Duration.ofSeconds(5)).until(() -> late.replica.applied() == 0);
+            cluster.start(2);
+            await().atMost(SETTLE).until(() -> late.machine.commands().size() == 400);
+        }
+    }
+
+    @Test
+    void aSnapshotFromBeforeTheFailure_isGivenToAPeer_whichThenAppliesTheCommandItself(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(180))) {
+            cluster.start(1, new Ledger().failing("c390"));
+            cluster.start(2);
+            outrunTheLog(cluster, 1, 2);
+            cluster.stop(2);
+
+            LiveCluster.Live late = cluster.start(3);
+
+            await().atMost(SETTLE).until(() -> late.machine.commands().size() == 400);
+        }
+    }
+
+    @Test
+    void aCommandThatFailedOnAllRunningNodes_letsAPeerCatchUp_whichTheyNeedForAMajority(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 3, LiveCluster.settings(50))) {
+            cluster.start(1, new Ledger().failing("c5"));
+            cluster.start(2, new Ledger().failing("c5"));
+            outrunTheLog(cluster, 1, 2);
+
+            join(cluster, 4);
+        }
+    }
+
+    @Test
+    void aStateInDoubt_isCopied_ifNoOtherMemberHasOne(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(50))) {
+            cluster.start(1, new Ledger().failing("c5"));
+            outrunTheLog(cluster, 1);
+
+            join(cluster, 2);
+        }
+    }
+
+    /** Adds a member, and waits until it makes a majority with the state of node 1. */
+    private static void join(LiveCluster cluster, int node) throws IOException {
+        Replica<Long> first = cluster.node(1).replica;
+        first.reconfigure(new MembershipChange.Add(cluster.addNode(node, first.epoch())), TIMEOUT)
+                .join();
+        await().atMost(SETTLE).until(() -> cluster.node(node).machine.commands().size() == 399);
+        CompletableFuture<Void> agreed = first.agreement(first.applied());
+        propose(cluster.node(1), 400, 400 + StateChecksum.EVERY_SLOTS);
+        assertThat(agreed).succeedsWithin(SETTLE);
     }
 
     @Test

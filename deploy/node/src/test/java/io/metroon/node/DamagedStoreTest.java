@@ -367,6 +367,41 @@ class DamagedStoreTest {
     @Test
     @Tag("full")
     @Tag("damage")
+    void aStateInDoubt_isCopiedToAPeer_onlyOnceTheOperatorAcceptsIt() throws Exception {
+        List<NodeConfig> cluster = nodes.found(3);
+        NodeConfig first = cluster.get(0);
+        NodeConfig third = cluster.get(2);
+        String revision = createWithoutFirst(cluster);
+        // No disk has so much headroom, so the node takes a checkpoint every few seconds, and cuts its log.
+        startIntoDoubt(
+                new NodeConfig(1, first.data(), first.members(), Integer.MAX_VALUE, null, first.content()), revision);
+        soon.pollInterval(1, TimeUnit.SECONDS).until(() -> {
+            try (MapDbRunFiles copy = MapDbRunFiles.open(copyStore(first), failure -> false, damage -> {})) {
+                return copy.saved().kept().stream().anyMatch(kept -> kept.revision() > Long.parseLong(revision) + 10);
+            }
+        });
+        stopNewest();
+        stopNewest();
+
+        deployed.add(nodes.deploy(third));
+        deployed.add(nodes.deploy(first));
+
+        soon.until(() -> status(third).contains("state transfer"));
+        Awaitility.await()
+                .during(5, TimeUnit.SECONDS)
+                .until(() -> status(third).contains("state transfer")
+                        && status(first).contains("have not confirmed its state"));
+
+        stopNewest();
+        Files.delete(first.data().resolve("store-doubt"));
+        deployed.add(nodes.deploy(first));
+
+        assertThat(firstAnswer(third, "/v1/fs/missed")).isEqualTo(404);
+    }
+
+    @Test
+    @Tag("full")
+    @Tag("damage")
     void aStateThatWasFoundWrong_isNotResumedAfterAKill() throws Exception {
         List<NodeConfig> cluster = nodes.found(3);
         NodeConfig first = fillAndStopFirst(cluster, FILES);
