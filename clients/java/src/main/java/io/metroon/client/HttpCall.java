@@ -116,6 +116,11 @@ record HttpCall(
         return target.equals(BATCH);
     }
 
+    /** WebHDFS and WebDAV don't, and their status doesn't tell why they refuse. */
+    boolean marksReplayedRefusals() {
+        return target.startsWith("/v1/");
+    }
+
     /** Whether it is a write that a node holds back until the file has {@link Operation.Write#minSize}. */
     boolean waitsForSize() {
         return target.contains(MIN_SIZE);

@@ -291,6 +291,9 @@ final class RetryingSender {
             if (reply.status() < 400) {
                 return false;
             }
+            if (!call.marksReplayedRefusals()) {
+                return reply.status() == 401 || reply.status() == 507 || reply.isKeyExpired();
+            }
             return call.isBatch() || !(reply.replayed() || (reply.refusesByState() && !isEarly(reply)));
         }
 

@@ -17,9 +17,11 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -339,6 +341,23 @@ class ClientRetryTest {
                     .isInstanceOf(OutcomeUnknownException.class);
             assertThat(one.effects()).isEqualTo(1);
             assertThat(one.node(1).requests()).hasSizeLessThanOrEqualTo(3);
+        }
+    }
+
+    /** These routes give most refusals the status 403, and mark none as replayed. */
+    @ParameterizedTest
+    @CsvSource({"403, EACCES, false", "413, E2BIG, false", "401, EAUTH, true", "507, ENOSPC, true"})
+    void aRefusedRetryOfWebHdfsOrWebDav_isFinal_exceptForALoginOrALowDisk(int status, String code, boolean unknown) {
+        List<Consumer<BlockingMetroonClient>> calls = List.of(
+                client -> client.webHdfs().call("PUT", "MKDIRS", "/d", Map.of()), client -> client.copy("/a", "/b"));
+        for (Consumer<BlockingMetroonClient> call : calls) {
+            try (LoopbackCluster one = LoopbackCluster.start(1);
+                    MetroonClient client = client(one.endpoints()).build()) {
+                one.node(1).fail(Fault.TIMEOUT_BEFORE);
+                one.node(1).refuse(10, status, code);
+                assertThatThrownBy(() -> call.accept(client.blocking()))
+                        .isInstanceOf(unknown ? OutcomeUnknownException.class : RefusedException.class);
+            }
         }
     }
 
