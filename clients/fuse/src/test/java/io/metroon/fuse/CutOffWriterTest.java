@@ -130,6 +130,22 @@ class CutOffWriterTest {
         }
     }
 
+    /** After EOPNOTSUPP the kernel would copy with new writes, which are not late. */
+    @Test
+    void aLateCopy_isNotLeftToTheKernel() {
+        rest.putContent("/source", new byte[4 << 20]);
+        Descriptor source = kernel.open(ROOT, "source", ModelKernel.O_RDONLY);
+        machine.network.holdChanges();
+        CompletableFuture<String> copied = CompletableFuture.supplyAsync(
+                () -> machine.outcome(
+                        () -> machine.operations().files().copy(source.handle(), file.handle(), 4 << 20), () -> {}),
+                task -> new Thread(task).start());
+        await().atMost(Duration.ofMinutes(1)).until(machine.network::holds);
+        awayWhile(() -> rest.putContent("/f", "newer"));
+
+        assertThat(copied.join()).isEqualTo("ESTALE");
+    }
+
     @Test
     void whatItWritesWhenItIsBack_lands() {
         machine.network.hold();

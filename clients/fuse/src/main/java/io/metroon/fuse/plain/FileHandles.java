@@ -1,6 +1,7 @@
 package io.metroon.fuse.plain;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -501,6 +502,9 @@ public final class FileHandles implements Operations.Files<Request> {
         try {
             return target.copyFrom(source);
         } catch (RefusedException refused) {
+            if (refused.is(ErrorCode.ESTALE)) {
+                throw refused; // new writes would land over what another client has written meanwhile
+            }
             // The kernel's reads and writes succeed in an older cluster, and otherwise fail with the right error.
             throw Errno.EOPNOTSUPP.exception();
         }
