@@ -58,6 +58,38 @@ class GoingBackTest {
         }
     }
 
+    @Test
+    void aNodeOfARestoredCluster_thatLosesItsState_getsItFromTheOthers() throws Exception {
+        Path backup = temporary.resolve("backup");
+        try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
+            origin.firstStart(1).init();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1);
+                    OutputStream out = Files.newOutputStream(backup)) {
+                client.blocking().backup(out, true);
+            }
+        }
+        try (Machines machines = new Machines(temporary.resolve("restored"), 3)) {
+            for (int node = 1; node <= 3; node++) {
+                machines.firstStart(node).restore(new Restore(backup, false, BackupFile.Progress.NONE));
+            }
+            machines.start(1, 2, 3);
+            try (MetroonClient client = machines.client(1)) {
+                client.blocking().putContent("/kept", "kept");
+            }
+            machines.stop(1);
+            for (String state : new String[] {"store", "snapshots"}) {
+                new ClusterDirectory(machines.data(1).resolve(state)).delete();
+            }
+
+            machines.start(1);
+
+            try (MetroonClient client = machines.client(1)) {
+                assertThat(client.blocking().readString("/kept")).isEqualTo("kept");
+            }
+        }
+    }
+
     /** The steps of {@code docs/operations/backup.md}. */
     @Test
     void afterADiskWasSetBack_aBackupAndARestoreMakeRevisionsNew() throws Exception {

@@ -117,6 +117,7 @@ public record RecoveredLog(
         faults.forEach(range -> ranges.add(range.from(), range.to()));
         ranges.add(appliedSlot + 1, writtenMark);
         Set<Long> known = votes.stream().map(Vote::slot).collect(Collectors.toSet());
-        return ranges.without(known::contains, writtenMark);
+        return ranges.without(
+                known::contains, votes.isEmpty() ? Long.MAX_VALUE : votes.get(0).slot(), writtenMark);
     }
 }

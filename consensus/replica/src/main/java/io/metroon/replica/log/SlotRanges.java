@@ -17,12 +17,15 @@ final class SlotRanges {
         }
     }
 
-    /** The union less the slots that are known, none of them above {@code last}: ascending, apart from each other. */
-    List<SlotRange> without(LongPredicate known, long last) {
+    /**
+     * The union less the slots that are known: ascending, apart from each other. Only those from {@code first} to {@code last} are tested,
+     * since a range may span the trillions of slots that a restored cluster has skipped.
+     */
+    List<SlotRange> without(LongPredicate known, long first, long last) {
         SlotRanges rest = new SlotRanges();
         for (SlotRange range : union()) {
             long from = range.from();
-            for (long slot = range.from(); slot <= Math.min(range.to(), last); slot++) {
+            for (long slot = Math.max(from, first); slot <= Math.min(range.to(), last); slot++) {
                 if (known.test(slot)) {
                     rest.add(from, slot - 1);
                     from = slot + 1;

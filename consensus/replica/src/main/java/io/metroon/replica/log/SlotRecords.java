@@ -128,7 +128,7 @@ final class SlotRecords {
     List<Vote> votesAbove(long above, long chosenMark, long bytesMax, WriteAheadLog log) throws IOException {
         List<Vote> votes = new ArrayList<>();
         long bytes = 0;
-        for (long slot = above + 1; slot <= index.lastSlot(); slot++) {
+        for (long slot = Math.max(above + 1, index.firstSlot()); slot <= index.lastSlot(); slot++) {
             Vote identity = damaged.get(slot);
             if (identity != null) {
                 votes.add(identity);
@@ -159,6 +159,7 @@ final class SlotRecords {
         }
         // A node whose snapshot is missing is not new: it had the state, so it voted for it or learned it.
         ranges.add(snapshotSlot + 1, stateSlot);
-        return ranges.without(slot -> isReadable(slot) || damaged.containsKey(slot), index.lastSlot());
+        return ranges.without(
+                slot -> isReadable(slot) || damaged.containsKey(slot), index.firstSlot(), index.lastSlot());
     }
 }
