@@ -1,12 +1,15 @@
 package io.metroon.gateway.webhdfs;
 
 import io.metroon.gateway.facade.HiddenAttributes;
+import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Json;
+import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Attributes.Setting;
@@ -149,8 +152,12 @@ final class XattrOperations {
                     Stat stat = HdfsResponses.stat(answer);
                     Condition unchanged =
                             new Condition(List.of(new Condition.Tag(stat.inode(), stat.version(), false)), null);
-                    Attributes attributes =
-                            new Attributes(null, null, null, null, null, null, settings.apply(stat), null);
+                    Attributes attributes;
+                    try {
+                        attributes = new Attributes(null, null, null, null, null, null, settings.apply(stat), null);
+                    } catch (ProblemException refusal) {
+                        return replayOr(refusal, request);
+                    }
                     Command command = new Command.SetAttributes(request.path(), true, false, attributes, unchanged);
                     return TreeOperations.execute(request.call(), command);
                 })
@@ -158,5 +165,18 @@ final class XattrOperations {
                     HdfsResponses.stat(answer);
                     return HdfsResponses.empty().at(answer);
                 });
+    }
+
+    /** The entry may be the result of this same request. A command whose condition can't hold asks the idempotency key, and changes nothing. */
+    private static Future<RevisionedReply> replayOr(ProblemException refusal, HdfsRequest request) {
+        if (!request.call().headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+            return Future.failedFuture(refusal);
+        }
+        Condition absent = new Condition(null, List.of(Condition.Tag.ANY));
+        return TreeOperations.execute(
+                        request.call(), new Command.SetAttributes(request.path(), true, false, Attributes.NONE, absent))
+                .compose(answer -> answer.reply() instanceof Refusal
+                        ? Future.failedFuture(refusal)
+                        : Future.succeededFuture(answer));
     }
 }

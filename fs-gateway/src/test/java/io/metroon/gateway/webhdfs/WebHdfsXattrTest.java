@@ -63,6 +63,20 @@ final class WebHdfsXattrTest {
     }
 
     @Test
+    void aRetryWithItsKey_isNotRefusedForItsOwnEffect() {
+        metroon.send("PUT", "/v1/fs/retried");
+        for (String query : new String[] {"SETXATTR&xattr.value=1&flag=CREATE", "REMOVEXATTR"}) {
+            String target = "/webhdfs/v1/retried?xattr.name=user.a&op=" + query;
+            for (int attempt = 0; attempt < 2; attempt++) {
+                assertThat(metroon.send("PUT", target, "Idempotency-Key", query).status())
+                        .isEqualTo(200);
+                assertThat(thrown(metroon.send("PUT", target, "Idempotency-Key", "other" + query)))
+                        .isEqualTo("403 IOException");
+            }
+        }
+    }
+
+    @Test
     void flags_createAndReplace_areChecked() {
         metroon.send("PUT", "/v1/fs/flags");
 
