@@ -95,8 +95,8 @@ public final class LossOfQuorumRecovery {
 
     /**
      * Writes the newest state that the survivor's state machine keeps on its own disk as a snapshot: only those and the log are
-     * read here. If the state is {@linkplain StateMachine#doubtedFrom in doubt}, it writes the oldest checkpoint instead, if there is one,
-     * so that as much as possible is applied again from the log.
+     * read here. If the state is {@linkplain StateMachine#doubtedFrom in doubt}, as much as possible is applied again from the log:
+     * the base is the oldest state from which the log leads to the newest. That may be the newest itself, which is better than none.
      *
      * @param machine as it is on the disk
      */
@@ -106,17 +106,39 @@ public final class LossOfQuorumRecovery {
                 SnapshotStore.open(disk, SNAPSHOTS, meta.identity().cluster());
         Applier<R> applier = new Applier<>(machine, ReplicaSettings.DEFAULT, Observer.NONE, meta.initial());
         long written = store.newestWhole().map(SnapshotStore.Snapshot::slot).orElse(0L);
-        Optional<Applier.Content> base;
         if (machine.doubtedFrom() != Long.MAX_VALUE) {
-            base = applier.kept().stream()
-                    .min(Comparator.comparingLong(Applier.Content::slot))
-                    .filter(oldest -> oldest.slot() > written);
-        } else {
-            base = applier.resume(written + 1) ? Optional.of(applier.freeze()) : Optional.empty();
+            List<Applier.Content> checkpoints = applier.kept().stream()
+                    .filter(kept -> kept.slot() > written)
+                    .sorted(Comparator.comparingLong(Applier.Content::slot))
+                    .toList();
+            long newest =
+                    checkpoints.stream().mapToLong(Applier.Content::slot).reduce(machine.appliedSlot(), Math::max);
+            if (reachFrom(written, disk, meta) >= newest) {
+                return;
+            }
+            for (Applier.Content checkpoint : checkpoints) {
+                if (reachFrom(checkpoint.slot(), disk, meta) >= newest) {
+                    write(checkpoint, store);
+                    return;
+                }
+            }
         }
-        if (base.isPresent()) {
-            Applier.Content state = base.get();
-            store.write(state.slot(), state.runningHash(), state.epoch(), state::writeTo);
+        if (applier.resume(written + 1)) {
+            write(applier.freeze(), store);
+        }
+    }
+
+    private static void write(Applier.Content state, SnapshotStore store) throws IOException {
+        store.write(state.slot(), state.runningHash(), state.epoch(), state::writeTo);
+    }
+
+    /** How far the log leads from a state at this slot. */
+    private static long reachFrom(long slot, Disk disk, Meta meta) throws IOException {
+        RecoveredLog opened = WriteAheadLog.open(disk, LOG, LogSettings.DEFAULT, meta, slot, slot, WAITING_BYTES_MAX);
+        try {
+            return keptUpTo(opened);
+        } finally {
+            opened.log().close();
         }
     }
 
@@ -151,6 +173,14 @@ public final class LossOfQuorumRecovery {
                             + ", but its data is now only known to be right up to slot " + opened.chosenMark()
                             + ": only another member can supply the rest");
         }
+        long kept = keptUpTo(opened);
+        long certain =
+                Math.min(kept, Math.max(opened.chosenMark(), opened.config().startsAfter()));
+        List<Long> dropped = dropped(opened, kept);
+        return new Assessment(opened.config(), certain, kept, dropped, givesUp(certain, kept, dropped));
+    }
+
+    private static long keptUpTo(RecoveredLog opened) {
         long kept = opened.chosenMark();
         for (Vote vote : opened.votes()) {
             if (vote.slot() != kept + 1 || !isKept(vote, opened.config())) {
@@ -158,10 +188,7 @@ public final class LossOfQuorumRecovery {
             }
             kept = vote.slot();
         }
-        long certain =
-                Math.min(kept, Math.max(opened.chosenMark(), opened.config().startsAfter()));
-        List<Long> dropped = dropped(opened, kept);
-        return new Assessment(opened.config(), certain, kept, dropped, givesUp(certain, kept, dropped));
+        return kept;
     }
 
     private static List<Long> dropped(RecoveredLog opened, long kept) {

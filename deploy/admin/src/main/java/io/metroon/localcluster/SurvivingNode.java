@@ -128,7 +128,7 @@ record SurvivingNode(NodeDirectory home) {
                 : "the state of this node may be wrong, and no majority has confirmed it";
         return List.of(
                 "perhaps earlier changes: " + finding
-                        + ". It is rebuilt from the log and an earlier state, which may be wrong too, so prefer another survivor");
+                        + ". It is rebuilt as far back as the log reaches, which may not be far enough, so prefer another survivor");
     }
 
     private interface Work<T> {

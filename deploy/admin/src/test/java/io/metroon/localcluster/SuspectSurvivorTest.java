@@ -12,6 +12,7 @@ import io.metroon.namespace.store.StateHeader;
 import io.metroon.namespace.store.Table;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeDirectory;
+import io.metroon.replica.snapshot.BackupFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -36,14 +37,12 @@ class SuspectSurvivorTest {
                 machines.firstStart(node).init();
             }
             machines.start(1, 2, 3);
-            long revision;
             try (MetroonClient client = machines.client(1)) {
                 client.blocking().putContent("/kept", "kept");
                 if (hasCheckpoint) {
                     client.blocking().backup(OutputStream.nullOutputStream(), true);
                 }
                 client.blocking().putContent("/file", "<right>");
-                revision = client.blocking().stat("/file").version();
             }
             machines.stop(1);
             machines.wipe(2);
@@ -58,9 +57,7 @@ class SuspectSurvivorTest {
             QuorumRecovery.Survivor survivor = recovery.survivors().get(0);
 
             try (Stream<Path> written = Files.list(snapshots)) {
-                assertThat(written.map(path -> Long.valueOf(path.getFileName().toString())))
-                        .allMatch(slot -> slot < revision)
-                        .hasSize(hasCheckpoint ? 1 : 0);
+                assertThat(written).isEmpty();
             }
             assertThat(survivor.assessment().givesUp()).anyMatch(loss -> loss.contains("another survivor"));
             assertThat(marker).exists();
@@ -76,10 +73,61 @@ class SuspectSurvivorTest {
         }
     }
 
+    @ParameterizedTest
+    @CsvSource({"true, <right>", "false, <wrong>"})
+    void aCutLog_isAppliedToACheckpoint_orElseTheSuspectStateIsKept(boolean hasCheckpoint, String content)
+            throws Exception {
+        Path backup = temporary.resolve("backup");
+        try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
+            origin.firstStart(1).init();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1);
+                    OutputStream out = Files.newOutputStream(backup)) {
+                client.blocking().putContent("/kept", "kept");
+                client.blocking().backup(out, true);
+            }
+        }
+        // The log of a restored cluster lacks the earlier entries.
+        try (Machines machines = new Machines(temporary.resolve("restored"), 3)) {
+            for (int node = 1; node <= 3; node++) {
+                machines.firstStart(node).restore(new Restore(backup, false, BackupFile.Progress.NONE));
+            }
+            machines.start(1, 2, 3);
+            try (MetroonClient client = machines.client(1)) {
+                client.blocking().putContent("/earlier", "earlier");
+                client.blocking().backup(OutputStream.nullOutputStream(), true);
+                client.blocking().putContent("/later", "<right>");
+            }
+            machines.stop(1);
+            machines.wipe(2);
+            machines.wipe(3);
+            new ClusterDirectory(machines.data(1).resolve("snapshots")).delete();
+            NodeDirectory home = new NodeDirectory(machines.data(1));
+            spoil(home);
+            try (NamespaceStore store = open(home)) {
+                store.retain(checkpoint -> hasCheckpoint);
+            }
+            Files.createFile(machines.data(1).resolve("store-doubt"));
+
+            QuorumRecovery recovery = new HostQuorumRecovery(NodeConfigFile.read(machines.config(1)));
+            recovery.proceed(recovery.survivors().get(0));
+
+            machines.start(1);
+            try (MetroonClient client = machines.client(1)) {
+                assertThat(client.blocking().readString("/kept")).isEqualTo("kept");
+                assertThat(client.blocking().readString("/later")).isEqualTo(content);
+            }
+        }
+    }
+
+    private static NamespaceStore open(NodeDirectory home) throws IOException {
+        return new NamespaceStore(
+                MapDbRunFiles.open(home.store(), failure -> false, damage -> {}), Runnable::run, 1 << 20);
+    }
+
     /** As after a failed command, the digest fits the wrong rows. */
     private static void spoil(NodeDirectory home) throws IOException {
-        NamespaceStore store = new NamespaceStore(
-                MapDbRunFiles.open(home.store(), failure -> false, damage -> {}), Runnable::run, 1 << 20);
+        NamespaceStore store = open(home);
         SavedState saved = store.saved();
         store.noteWith(saved::note);
         RowDigest digest = new RowDigest();
