@@ -132,11 +132,11 @@ public final class LossOfQuorumRecovery {
         store.write(state.slot(), state.runningHash(), state.epoch(), state::writeTo);
     }
 
-    /** How far the log leads from a state at this slot. */
+    /** How far the log leads from a state at this slot; -1 if {@link #assess} would refuse that state. */
     private static long reachFrom(long slot, Disk disk, Meta meta) throws IOException {
         RecoveredLog opened = WriteAheadLog.open(disk, LOG, LogSettings.DEFAULT, meta, slot, slot, WAITING_BYTES_MAX);
         try {
-            return keptUpTo(opened);
+            return lacksState(opened) ? -1 : keptUpTo(opened);
         } finally {
             opened.log().close();
         }
@@ -164,9 +164,13 @@ public final class LossOfQuorumRecovery {
         return WriteAheadLog.open(disk, LOG, settings, meta, snapshotSlot, store.stateSlot(), WAITING_BYTES_MAX);
     }
 
+    /** A lost snapshot may have come from a peer. Then the votes below it are not all for chosen values. */
+    private static boolean lacksState(RecoveredLog opened) {
+        return opened.chosenMark() < opened.stateSlot();
+    }
+
     private Assessment assess(RecoveredLog opened) throws IOException {
-        // A lost snapshot may have come from a peer. Then the votes below it are not all for chosen values.
-        if (opened.chosenMark() < opened.stateSlot()) {
+        if (lacksState(opened)) {
             throw new StoreRefusedException(
                     StoreRefusedException.Reason.UNREPAIRABLE,
                     "this member had the state up to slot " + opened.stateSlot()
