@@ -1,11 +1,13 @@
 package io.metroon.localcluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.ReadMode;
 import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
 import io.metroon.client.WatchEvent;
 import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.NodeConfigFile;
@@ -15,6 +17,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Duration;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -59,7 +62,7 @@ class GoingBackTest {
     }
 
     @Test
-    void aNodeOfARestoredCluster_thatLosesItsState_getsItFromTheOthers() throws Exception {
+    void nodesOfARestoredCluster_thatLoseTheirState_getItFromTheLastThatHasIt() throws Exception {
         Path backup = temporary.resolve("backup");
         try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
             origin.firstStart(1).init();
@@ -77,15 +80,27 @@ class GoingBackTest {
             try (MetroonClient client = machines.client(1)) {
                 client.blocking().putContent("/kept", "kept");
             }
-            machines.stop(1);
+            for (int node = 1; node <= 3; node++) {
+                machines.stop(node);
+            }
             for (String state : new String[] {"store", "snapshots"}) {
                 new ClusterDirectory(machines.data(1).resolve(state)).delete();
+                new ClusterDirectory(machines.data(2).resolve(state)).delete();
             }
 
-            machines.start(1);
-
+            // Meanwhile they try to elect one of themselves.
+            machines.start(1, 2);
             try (MetroonClient client = machines.client(1)) {
-                assertThat(client.blocking().readString("/kept")).isEqualTo("kept");
+                assertThatThrownBy(() ->
+                                client.within(Duration.ofSeconds(5)).blocking().stat("/kept"))
+                        .isInstanceOf(UnavailableException.class);
+            }
+            machines.start(3);
+
+            for (int node = 1; node <= 3; node++) {
+                try (MetroonClient client = machines.client(node)) {
+                    assertThat(client.blocking().readString("/kept")).isEqualTo("kept");
+                }
             }
         }
     }

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /**
@@ -89,14 +90,26 @@ final class Phase1 {
         List<Entry> decided = new ArrayList<>();
         for (long slot = start; slot <= last; slot++) {
             Optional<Entry> value = decide(slot, complete);
-            value.ifPresent(decided::add);
-        }
-        if (decided.size() <= last - start) {
-            return Optional.empty();
+            if (value.isEmpty()) {
+                askForValuesAbove(slot, complete);
+                return Optional.empty();
+            }
+            decided.add(value.get());
         }
         Map<Integer, Map<Long, Vote>> held = new TreeMap<>();
         reports.forEach((node, report) -> held.put(node, report.votes));
         return Optional.of(new Outcome(start, decided, held));
+    }
+
+    /** Visits only slots with a vote: a fault may span the trillions of slots that a restored cluster has skipped. */
+    private void askForValuesAbove(long blocked, Map<Integer, Report> complete) {
+        TreeSet<Long> voted = new TreeSet<>();
+        complete.values()
+                .forEach(report ->
+                        voted.addAll(report.votes.tailMap(blocked, false).keySet()));
+        for (long slot : voted) {
+            Optional<Entry> unused = decide(slot, complete);
+        }
     }
 
     /**
