@@ -210,9 +210,11 @@ final class ClientSharesTest {
                     .await();
             request.putHeader("Content-Length", "1000").write("x").await();
             Context context = arrived.get(30, TimeUnit.SECONDS);
-            request.reset().await();
-            // The answer shows that the gateway has read the reset.
-            request.connection().ping(Buffer.buffer(new byte[8])).await();
+            // The answer shows that the gateway has read the reset. Vert.x can miss it unless the ping is sent on its
+            // event loop.
+            request.reset()
+                    .compose(reset -> request.connection().ping(Buffer.buffer(new byte[8])))
+                    .await(30, TimeUnit.SECONDS);
 
             context.runOnContext(now -> read.complete());
 
