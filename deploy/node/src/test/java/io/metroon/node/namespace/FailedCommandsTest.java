@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A node whose two peers never answer, so nothing confirms its state. */
 class FailedCommandsTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Vertx vertx = Vertx.vertx();
     private final ThreadedEnvironment threads =
@@ -74,12 +74,12 @@ class FailedCommandsTest {
 
     /** The replica refuses comparisons in the order of the calls. */
     private void awaitRefusal() {
-        assertThat(replica.agreement(100)).failsWithin(PATIENCE);
+        assertThat(replica.agreement(100)).failsWithin(TIMEOUT);
     }
 
     private CompletableFuture<String> answer() {
         return failures.confirmed(
-                () -> CompletableFuture.completedFuture("answer"), PATIENCE, ServiceException.Kind.UNAVAILABLE);
+                () -> CompletableFuture.completedFuture("answer"), TIMEOUT, ServiceException.Kind.UNAVAILABLE);
     }
 
     @Test
@@ -110,7 +110,7 @@ class FailedCommandsTest {
         failAt(5);
 
         replica.damaged("a wrong checksum");
-        await().atMost(PATIENCE).until(replica::isQuarantined);
+        await().atMost(TIMEOUT).until(replica::isQuarantined);
         awaitRefusal();
         replica.shutdown().get();
 
