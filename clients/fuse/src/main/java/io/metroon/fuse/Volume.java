@@ -220,6 +220,7 @@ final class Volume {
         host.everyTick(threads, () -> {
             if (!isExpiring()) {
                 periods.tick();
+                cache.expireFormerNames(periods.walksUnsureSince());
             }
         });
 

@@ -17,6 +17,7 @@ import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.Request;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -105,6 +106,13 @@ class KilledProgramTest {
 
         machine.client.close(); // waits for the calls in flight
         assertThat(rest.readString("/job/out")).isEqualTo("new");
+    }
+
+    @Test
+    void itsChange_holdsUpAHandover() {
+        kill(change("truncate"));
+
+        assertThat(machine.volume.suspend(List.of())).isFalse();
     }
 
     @Test

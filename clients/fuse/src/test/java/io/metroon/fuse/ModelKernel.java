@@ -63,6 +63,8 @@ final class ModelKernel implements KernelCache, Host {
 
     final ModelClock clock = new ModelClock();
     volatile Runnable onDroppedAttributes = () -> {};
+    volatile Runnable onDroppedPages = () -> {};
+    volatile Runnable onDroppedName = () -> {};
     final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
 
@@ -112,6 +114,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropPages(long node) {
+        onDroppedPages.run();
         pages.remove(node);
         droppedPages.add(node);
         dropAttributes(node);
@@ -130,6 +133,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropName(long directory, byte[] name, boolean gone) {
+        onDroppedName.run();
         notifications.add(() -> names.remove(new Name(directory, new String(name, UTF_8))));
     }
 
@@ -370,6 +374,7 @@ final class ModelKernel implements KernelCache, Host {
             Name name = last(caller, path);
             Entry entry = existing(caller, name);
             require(caller, name.directory, 3);
+            requireRemovable(caller, name.directory, entry);
             requireType(entry, isDirectory);
             walked().remove(caller, name.directory, name.bytes(), isDirectory);
             names.remove(name);
@@ -599,6 +604,17 @@ final class ModelKernel implements KernelCache, Host {
         if (!allows(caller, status(caller, node), rights)
                 && !allows(caller, keep(node, mount.get().status(caller, node)), rights)) {
             throw refusal(Errno.EACCES);
+        }
+    }
+
+    /** As check_sticky(). */
+    private void requireRemovable(Caller caller, long directory, Entry entry) {
+        Status parent = status(caller, directory);
+        if ((parent.mode() & Stats.STICKY) != 0
+                && caller.uid() != 0
+                && caller.uid() != parent.uid()
+                && caller.uid() != entry.status().uid()) {
+            throw refusal(Errno.EPERM);
         }
     }
 

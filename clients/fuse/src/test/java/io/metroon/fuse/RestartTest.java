@@ -1,9 +1,13 @@
 package io.metroon.fuse;
 
+import static io.metroon.fuse.Machine.NOBODY;
 import static io.metroon.fuse.Machine.ROOT;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
+import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Handle;
 import io.metroon.client.LeaseOperation;
@@ -16,6 +20,7 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
+import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.SharedState;
@@ -23,9 +28,12 @@ import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -102,6 +110,140 @@ class RestartTest {
                 });
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWalkThatPassedAnOldNameBeforeARestart_isRepeated(boolean crashes) throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.writeFile(ROOT, "old", "moved");
+            here.kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> {
+                renameElsewhere(here);
+                here.restart(crashes, () -> {});
+            });
+
+            here.kernel.writeFile(ROOT, "old", "created");
+
+            assertThat(rest.readString(MetroonPath.of("/new"))).isEqualTo("moved");
+            assertThat(rest.readString(MetroonPath.of("/old"))).isEqualTo("created");
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, 1", "true, 1", "true, 2"})
+    void anOldNameThatTheKernelWasNotToldOf_isDroppedByALaterProcess(boolean crashes, int restarts) throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.writeFile(ROOT, "old", "moved");
+            here.kernel.onDroppedName = () -> {
+                throw new IllegalStateException("the process ends first");
+            };
+            renameElsewhere(here);
+            for (int i = 1; i < restarts; i++) {
+                here.restart(crashes, () -> {});
+                assertThat(here.kernel.readFile(ROOT, "new")).isEqualTo("moved");
+            }
+
+            here.restart(crashes, () -> here.kernel.onDroppedName = () -> {});
+
+            // A stat asks the mount nothing about the name.
+            await().pollInSameThread()
+                    .atMost(Duration.ofMinutes(1))
+                    .untilAsserted(() -> assertThat(here.outcome(() -> here.kernel.stat(ROOT, "old"), () -> {}))
+                            .isEqualTo("ENOENT"));
+        }
+    }
+
+    @Test
+    void aMoveThatNoWalkCanHaveMissed_isNotPassedOn() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.writeFile(ROOT, "old", "moved");
+            renameElsewhere(here);
+
+            await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+                here.kernel.rest();
+                assertThat(here.volume.cache.formerNames()).isEmpty();
+            });
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/d", "/d/f"})
+    void aRightThatIsTakenBetweenTwoProcesses_countsForAWaitingOpen(String closed) throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            here.kernel.writeFile(ROOT, "d/f", "secret");
+            here.catchUp();
+            assertThat(here.kernel.readFile(NOBODY, "d/f")).isEqualTo("secret");
+            between(here, () -> rest.setAttributes(MetroonPath.of(closed), Attributes.NONE.mode(0700)));
+
+            assertThatThrownBy(() -> here.kernel.readFile(NOBODY, "d/f")).hasMessage("EACCES");
+        }
+    }
+
+    @Test
+    void aRemovalInAStickyDirectory_walksAgainAfterARestart() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "tmp");
+            here.kernel.chmod(ROOT, "tmp", 01777);
+            here.kernel.writeFile(NOBODY, "tmp/f", "own");
+            between(here, () -> {
+                rest.delete(MetroonPath.of("/tmp/f"));
+                rest.putContent(MetroonPath.of("/tmp/f"), new byte[0]);
+            });
+
+            assertThatThrownBy(() -> here.kernel.remove(NOBODY, "tmp/f", false)).hasMessage("EPERM");
+        }
+    }
+
+    @Test
+    void aReaderThatIsNotReopenedYet_keepsAFileThatThisMachineRemoves() throws IOException {
+        try (Machine here = mount(false)) {
+            Map<String, ModelKernel.Descriptor> readers = new TreeMap<>();
+            for (int i = 0; i < 20; i++) {
+                here.kernel.writeFile(ROOT, "f" + i, "text " + i);
+            }
+            for (int i = 0; i < 20; i++) {
+                readers.put("" + i, here.kernel.open(ROOT, "f" + i, ModelKernel.O_RDONLY));
+            }
+            // The new process reopens one file after the other, and stops here after the first.
+            CompletableFuture<Void> removed = new CompletableFuture<>();
+            here.restart(true, () -> here.kernel.onDroppedPages = removed::join);
+
+            try {
+                readers.keySet()
+                        .forEach(
+                                i -> here.operations().remove(ROOT, Operations.ROOT, ("f" + i).getBytes(UTF_8), false));
+            } finally {
+                removed.complete(null);
+            }
+
+            readers.forEach((i, reader) -> assertThat(here.kernel.read(reader)).isEqualTo("text " + i));
+        }
+    }
+
+    @Test
+    void aShortReadThatHasWaitedForTheNextProcess_failsOnce() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.writeFile(ROOT, "f", "long text");
+            long handle = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR).handle();
+            here.restart(false, () -> rest.putContent(MetroonPath.of("/f"), "short".getBytes(UTF_8)));
+
+            // The kernel would pad it with zeros up to the old size.
+            assertThatThrownBy(() -> here.operations().files().read(handle, 0, ByteBuffer.allocate(4_096)))
+                    .hasMessage("ESTALE");
+        }
+    }
+
+    /** The next call walks its path, and waits for a new process. Another client acts before that starts. */
+    private static void between(Machine here, Runnable change) {
+        here.kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> here.restart(true, change));
+    }
+
+    /** Another client renames {@code old}, and the mount learns the new name. */
+    private void renameElsewhere(Machine here) {
+        rest.rename(MetroonPath.of("/old"), MetroonPath.of("/new"));
+        here.catchUp();
+        assertThat(here.kernel.readFile(ROOT, "new")).isEqualTo("moved");
     }
 
     @ParameterizedTest

@@ -502,6 +502,7 @@ public final class Cache {
         Link old = directory.child(name);
         if (old != null && old.node != node) {
             noteTaken(old);
+            table.records.keepFormer(old);
             outdated.name(old, false);
         }
         if (!node.isLive()) {
@@ -561,6 +562,7 @@ public final class Cache {
         if (link != null) {
             directory.complete = false;
             noteTaken(link);
+            table.records.keepFormer(link);
             table.unlink(link, Fate.EXISTS);
         }
     }
@@ -580,7 +582,7 @@ public final class Cache {
         if (link.node.lookups > 0) {
             link.node.movedVersion = version;
             link.node.moved = clock.now();
-            link.directory.lostNames |= 1L << link.name.hashCode();
+            link.directory.lostNames |= Node.bit(link.name);
             link.directory.lostName = link.node.moved;
         }
     }
@@ -681,6 +683,7 @@ public final class Cache {
 
     private void withdraw(Link link, Fate fate, long version) {
         noteTaken(link, version);
+        table.records.keepFormer(link);
         link.directory.complete = false;
         outdated.name(link, fate == Fate.GONE);
         table.unlink(link, fate);
@@ -1138,6 +1141,16 @@ public final class Cache {
     /** The names under which the kernel may know a node. */
     public synchronized List<Link> kernelLinks(Node node) {
         return node.lookups == 0 ? List.of() : List.copyOf(node.links);
+    }
+
+    /** Names that other clients have taken lately, and that the kernel may still have. */
+    public synchronized List<NodeRecords.Name> formerNames() {
+        return table.records.formerNames();
+    }
+
+    /** Forgets them, except those that a walk which began at this time may have passed. */
+    public synchronized void expireFormerNames(long sinceNanos) {
+        table.records.expireFormerNames(sinceNanos);
     }
 
     /** If the table is above its bound: drops the least recently used nodes, and returns those that the kernel must forget first. */

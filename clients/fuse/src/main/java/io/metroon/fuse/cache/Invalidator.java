@@ -154,6 +154,10 @@ public final class Invalidator implements Cache.Outdated {
 
     private void sweep() {
         sweepWanted.set(false);
+        // A lane that overflows loses these, and no link has them.
+        cache.get()
+                .formerNames()
+                .forEach(name -> kernel.dropName(name.directory(), name.name().toBytes(), false));
         List<Node> nodes = cache.get().nodes();
         nodes.forEach(node -> kernel.dropAttributes(node.id));
         for (Node node : nodes) {

@@ -3,6 +3,7 @@ package io.metroon.fuse.cache;
 import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
+import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.SharedState;
 import io.metroon.fuse.kernel.SharedState.Kind;
@@ -25,6 +26,9 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * <p>Only a node in a snapshot has the optional part, since its id says nothing.
+ *
+ * <p>A process can end before it has told the kernel of another client's move, or while a walk that passed the old name is on its way. So a
+ * record keeps such a former name until no walk can use it. The next process drops it too, and takes the node for one that has moved.
  */
 public final class NodeRecords {
     private static final int DIRECTORY = 1;
@@ -34,12 +38,16 @@ public final class NodeRecords {
     /** The kernel caches no name of a file with more. */
     private static final int NAMES_MAX = 16;
 
-    private static final int RECORD_BYTES_MAX = 33 + NAMES_MAX * (9 + 255);
+    private static final int RECORD_BYTES_MAX = 33 + 2 * NAMES_MAX * (9 + 255);
 
     private final SharedState state;
     private final Map<Long, Integer> inherited;
     private final Map<Past, Long> pastIds = new HashMap<>();
     private final Set<Long> lost = new HashSet<>();
+    /** By directory, the bits of the names in the inherited records. */
+    private final Map<Long, Long> inheritedNames = new HashMap<>();
+
+    private final Map<Node, List<Name>> formerNames = new HashMap<>();
     private final ByteBuffer scratch = ByteBuffer.allocate(RECORD_BYTES_MAX);
 
     public record Name(long directory, Octets name) {}
@@ -60,8 +68,9 @@ public final class NodeRecords {
         this.state = state;
         inherited = state.index(Kind.NODE);
         inherited.forEach((id, slot) -> {
+            Inherited node = read(slot);
+            node.names.forEach(name -> inheritedNames.merge(name.directory, Node.bit(name.name), (a, b) -> a | b));
             if (NodeTable.inodeOf(id).isEmpty()) {
-                Inherited node = read(slot);
                 node.names.forEach(name -> pastIds.put(new Past(name, node.inode, node.contentVersion), id));
             }
         });
@@ -76,6 +85,7 @@ public final class NodeRecords {
         } else {
             state.remove(node.slot);
             node.slot = 0;
+            formerNames.remove(node);
         }
     }
 
@@ -91,10 +101,55 @@ public final class NodeRecords {
         if (!node.isLive()) {
             scratch.putLong(node.inode).putLong(contentVersion(node.stat));
         }
-        for (Node.Link link : node.links.subList(0, Math.min(NAMES_MAX, node.links.size()))) {
-            scratch.putLong(link.directory.id).put((byte) link.name.length()).put(link.name.toBytes());
+        for (Link link : node.links.subList(0, Math.min(NAMES_MAX, node.links.size()))) {
+            put(link.directory.id, link.name);
+        }
+        for (Name name : formerNames.isEmpty() ? List.<Name>of() : formerNames.getOrDefault(node, List.of())) {
+            put(name.directory, name.name);
         }
         node.slot = state.replace(node.slot, Kind.NODE, scratch);
+    }
+
+    private void put(long directory, Octets name) {
+        scratch.putLong(directory).put((byte) name.length()).put(name.toBytes());
+    }
+
+    /** Precedes the removal of a link that another client has taken. */
+    void keepFormer(Link link) {
+        if (link.node.lookups > 0) {
+            keepFormer(link.node, link.recorded());
+        }
+    }
+
+    private void keepFormer(Node node, Name name) {
+        List<Name> names = formerNames.computeIfAbsent(node, first -> new ArrayList<>(1));
+        names.remove(name);
+        names.add(name);
+        if (names.size() > NAMES_MAX) {
+            names.remove(0);
+        }
+    }
+
+    /** After a node has got a link, which may be a former name. */
+    void linked(Link link) {
+        List<Name> names = formerNames.isEmpty() ? null : formerNames.get(link.node);
+        if (names != null && names.remove(link.recorded()) && names.isEmpty()) {
+            formerNames.remove(link.node);
+        }
+    }
+
+    List<Name> formerNames() {
+        return formerNames.values().stream().flatMap(List::stream).toList();
+    }
+
+    /** Forgets those of the nodes that have not moved since a time. */
+    void expireFormerNames(long sinceNanos) {
+        for (Node node : List.copyOf(formerNames.keySet())) {
+            if (!node.moved.isAfter(sinceNanos)) {
+                formerNames.remove(node);
+                named(node);
+            }
+        }
     }
 
     private static long contentVersion(Stat stat) {
@@ -141,8 +196,12 @@ public final class NodeRecords {
 
     /** Tells a new node of the table what the kernel has of it. */
     void adopt(Node node) {
+        if (!inheritedNames.isEmpty()) {
+            node.lostNames = Objects.requireNonNullElse(inheritedNames.remove(node.id), 0L);
+        }
         Inherited old = inherited(node.id);
         if (old != null) {
+            old.names.forEach(name -> keepFormer(node, name));
             node.slot = take(node.id);
             node.lookups = old.lookups;
             node.inKernel.inherit(node.stat.size());

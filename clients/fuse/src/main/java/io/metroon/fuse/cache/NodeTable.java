@@ -162,6 +162,7 @@ public final class NodeTable {
             directory.absent = null;
         }
         node.links.add(link);
+        records.linked(link);
         setStray(node, null, Fate.EXISTS);
         bytes += LINK_BYTES + name.length();
         if (old != null) {

@@ -10,6 +10,7 @@ import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.guard.SecondWalks.Evidence;
 import io.metroon.fuse.guard.SecondWalks.Refused;
 import io.metroon.fuse.host.Host;
+import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -72,6 +73,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     private final OpenLimit limit;
     private final OpenNodes openFiles;
     private final OpenNodes openDirectories;
+    private volatile Moment takeover = Moment.NEVER;
 
     public CurrentPaths(
             Operations<Request> next,
@@ -98,6 +100,11 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         openDirectories = new OpenNodes(cache);
         remote = inodes.remote();
         walks = new SecondWalks(cache, periods);
+    }
+
+    /** Notes that the kernel has just dropped the attributes from an earlier process. Nobody knows by which rights it has checked until now. */
+    public void takeOver() {
+        takeover = cache.clock.now();
     }
 
     /** Takes a descriptor of an earlier process. */
@@ -545,6 +552,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     private boolean mustWalkAgain(Caller caller, End end, Evidence walk, long since) {
         boolean checkedOutdated = (end.removed() != null && end.node().lostName.isAfter(since))
+                || (takeover.isAfter(since) && checks.mayRefuse(caller, end))
                 || (checks.concern(caller)
                         && cache.firstOnWay(
                                         end.node(),

@@ -84,9 +84,7 @@ public record KernelChecks(
         }
         // Of several ways to a file, the caller needs only one.
         for (Node node : cache.kernelLinks(end.node()).size() > 1 ? List.of(end.node()) : cache.way(end.node())) {
-            if (doubted.test(node)
-                    && !owners.allows(caller, node.stat, node == end.node() ? end.rights() : SEARCH)
-                    && !caller.overridesRights()) {
+            if (doubted.test(node) && !allows(caller, end, node) && !caller.overridesRights()) {
                 throw Errno.EACCES.exception();
             }
         }
@@ -115,6 +113,17 @@ public record KernelChecks(
         confirm(caller, end);
         repeat(caller, end, recent);
         return lookup.apply(Guard.NONE);
+    }
+
+    /** Whether a walk by the rights in the cache might not have come so far. In a sticky directory that depends on an entry's owner too. */
+    boolean mayRefuse(Caller caller, End end) {
+        return concern(caller)
+                && ((end.removed() != null && (end.node().stat.mode() & Stats.STICKY) != 0)
+                        || cache.way(end.node()).stream().anyMatch(node -> !allows(caller, end, node)));
+    }
+
+    private boolean allows(Caller caller, End end, Node passed) {
+        return owners.allows(caller, passed.stat, passed == end.node() ? end.rights() : SEARCH);
     }
 
     /** With an empty mask, Linux gives those whom a list names the rights of others. The cluster follows acl(5), and gives them none. */

@@ -71,6 +71,7 @@ public final class KernelPages extends Forwarding<Request> {
     /** Takes an open file of an earlier process. The kernel's size is not known. */
     public void inherit(long handle, long node, int flags) {
         files.add(node, FileHandles.opened(handle, flags, false), flags, 0);
+        shown(node, Long.MAX_VALUE);
     }
 
     private boolean outgrows(long node, long size) {

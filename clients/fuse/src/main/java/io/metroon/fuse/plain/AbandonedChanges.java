@@ -35,6 +35,10 @@ final class AbandonedChanges {
         CompletableFuture<Void> unused = change.ended.thenRun(() -> running.remove(change));
     }
 
+    boolean isEmpty() {
+        return running.isEmpty();
+    }
+
     /** For a change by a path. A change of a name further up destroys nothing: it moves a directory whole, or removes an empty one. */
     void awaitAtOrBeside(Node node) {
         await(changed -> node.equals(changed) || (!node.stat.isDirectory() && cache.hasNameIn(node, changed)));

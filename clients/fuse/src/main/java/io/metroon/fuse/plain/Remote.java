@@ -216,6 +216,11 @@ public class Remote implements Feed.OwnChanges {
         return merged(node, done.entry());
     }
 
+    /** Whether the change of a killed program may still take effect. */
+    public boolean hasAbandonedChanges() {
+        return !abandoned.isEmpty();
+    }
+
     /** Asks the cluster for an entry, and hands it out. */
     public Found find(Guard guard, Node parent, Octets name) {
         Ticket ticket = cache.ticket();

@@ -1,6 +1,7 @@
 package io.metroon.fuse.restart;
 
 import io.metroon.client.Handle;
+import io.metroon.client.Octets;
 import io.metroon.files.Handover;
 import io.metroon.files.OpenFile;
 import io.metroon.fuse.cache.Node;
@@ -242,6 +243,15 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         }
         nodes.find(node, false);
         return node;
+    }
+
+    /** The same for the files that are open under a name. */
+    void readyAt(Node directory, Octets name) {
+        for (long node : pending.keySet()) {
+            if (nodes.hasName(node, directory, name)) {
+                ready(node);
+            }
+        }
     }
 
     private void register(Inherited inherited) {

@@ -1,7 +1,9 @@
 package io.metroon.fuse.restart;
 
+import io.metroon.client.Octets;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.NodeRecords.Inherited;
 import io.metroon.fuse.cache.NodeRecords.Name;
 import io.metroon.fuse.kernel.Errno;
@@ -61,6 +63,16 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
             }
             return false;
         }
+    }
+
+    /** By its record, or by the cache if that has found the node. */
+    boolean hasName(long id, Node directory, Octets name) {
+        Inherited recorded = cache.inherited(id);
+        if (recorded != null) {
+            return recorded.names().contains(new Name(directory.id, name));
+        }
+        Node child = cache.child(directory, name);
+        return child != null && child.id == id;
     }
 
     /** Whether the last process knew that a node has no name. */

@@ -78,9 +78,9 @@ public final class Restartable extends Forwarding<Caller> {
         var unused = Saved.JSON.writerFor(Saved.class);
     }
 
-    /** False while a program is between two pieces of an append. */
+    /** False while a program is between two pieces of an append, or a killed one's change could land behind those of the next process. */
     public boolean canSuspend() {
-        return guards.appends().settle();
+        return guards.appends().settle() && !nodes.remote().hasAbandonedChanges();
     }
 
     /** Leaves everything to the next process, with the requests that are read and not answered. No other may run. */
@@ -112,6 +112,7 @@ public final class Restartable extends Forwarding<Caller> {
         lanes.record();
         List<Long> open = files.openNodes();
         Runnable dropNames = nodes.expire();
+        guards.paths().takeOver();
         // As late as possible: until now the last process can take the mount back.
         state.slots(Kind.HANDOVER).forEach(state::remove);
         expiry = CompletableFuture.runAsync(dropNames, threads);
@@ -207,7 +208,7 @@ public final class Restartable extends Forwarding<Caller> {
 
     @Override
     public void remove(Caller caller, long directory, byte[] name, boolean isDirectory) {
-        Node entry = child(files.ready(directory), name);
+        Node entry = readyChild(directory, name);
         long node = entry == null ? 0 : entry.id;
         files.damage.requireDiscardable(node);
         files.keepingReaders(entry, returning(() -> super.remove(caller, directory, name, isDirectory)));
@@ -218,13 +219,19 @@ public final class Restartable extends Forwarding<Caller> {
     public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
         writable(directory);
         files.keepingReaders(
-                child(files.ready(toDirectory), toName),
+                readyChild(toDirectory, toName),
                 returning(() -> super.rename(caller, directory, name, toDirectory, toName, flags)));
     }
 
-    private @Nullable Node child(long directory, byte[] name) {
-        Node parent = nodes.cache().nodeIfKnown(directory);
-        return parent == null ? null : nodes.cache().child(parent, Octets.of(name));
+    /** The entry that is about to lose a name. Its readers can be opened again only until then. */
+    private @Nullable Node readyChild(long directory, byte[] bytes) {
+        Node parent = nodes.cache().nodeIfKnown(files.ready(directory));
+        if (parent == null) {
+            return null;
+        }
+        Octets name = Octets.of(bytes);
+        files.readyAt(parent, name);
+        return nodes.cache().child(parent, name);
     }
 
     @Override
