@@ -51,7 +51,8 @@ record OperationReply(int status, boolean replayed, long revision, ReplyBody bod
     RefusedException refusal() {
         ReplyBody.Problem problem = body.problem();
         String code = Objects.requireNonNullElse(problem.code(), status == 404 ? "ENOENT" : "HTTP" + status);
-        return new RefusedException(code, status, problem.path(), detail(problem), revision, problem.quotaLimit());
+        return new RefusedException(
+                code, status, problem.path(), detail(problem), revision, replayed, problem.quotaLimit());
     }
 
     /** The description of the problem, one sentence. */

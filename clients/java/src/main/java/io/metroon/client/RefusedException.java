@@ -10,6 +10,7 @@ public final class RefusedException extends MetroonException {
     private final String code;
     private final int status;
     private final long revision;
+    private final boolean replayed;
     private final Quota.@Nullable Limit limit;
     private final transient @Nullable MetroonPath path;
 
@@ -22,7 +23,7 @@ public final class RefusedException extends MetroonException {
      * @param message description of the failure, one sentence
      */
     public RefusedException(String code, int status, @Nullable MetroonPath path, String message) {
-        this(code, status, path, message, -1, null);
+        this(code, status, path, message, -1, false, null);
     }
 
     /** The same for a code that this client knows. */
@@ -36,10 +37,12 @@ public final class RefusedException extends MetroonException {
             @Nullable MetroonPath path,
             String message,
             long revision,
+            boolean replayed,
             Quota.@Nullable Limit limit) {
         super(message);
         this.limit = limit;
         this.revision = revision;
+        this.replayed = replayed;
         this.code = code;
         this.status = status;
         this.path = path;
@@ -79,6 +82,11 @@ public final class RefusedException extends MetroonException {
         return revision;
     }
 
+    /** Whether the server has marked it as the stored answer to its idempotency key. No attempt with that key can then take effect. */
+    public boolean replayed() {
+        return replayed;
+    }
+
     /** The path that caused the error; null if there is none. */
     public @Nullable MetroonPath path() {
         return path;
@@ -111,6 +119,6 @@ public final class RefusedException extends MetroonException {
 
     @Override
     RefusedException withoutCause() {
-        return new RefusedException(code, status, path, String.valueOf(getMessage()), revision, limit);
+        return new RefusedException(code, status, path, String.valueOf(getMessage()), revision, replayed, limit);
     }
 }

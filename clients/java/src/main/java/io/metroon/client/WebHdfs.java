@@ -45,6 +45,7 @@ public final class WebHdfs {
                     path,
                     thrown.path("message").asText(),
                     reply.revision(),
+                    reply.replayed(),
                     null);
         }
         JsonNode document = reply.orThrow().json();

@@ -57,8 +57,8 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                     throw refused;
                 }
                 // The same key would get the same refusal. But a low disk refuses before the log, which says nothing of
-                // an earlier attempt.
-                if (!refused.is(ErrorCode.ENOSPC)) {
+                // an earlier attempt. Only a replay tells a stored ENOSPC from that.
+                if (!refused.is(ErrorCode.ENOSPC) || refused.replayed()) {
                     unknown = null;
                 }
                 pause(refused);

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 @Tag("full")
 class BatchSenderTest {
+    private static final String REPLAYED = "replayed ";
     private static final Map<String, Integer> STATUS =
             Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410);
 
@@ -36,6 +37,14 @@ class BatchSenderTest {
         assertThat(keys.get(2)).isNotEqualTo(keys.get(1));
     }
 
+    @Test
+    void aBatchWhoseStoredAnswerIsNoSpace_getsANewKey() throws IOException {
+        List<String> keys = keysOfAttempts("ETIMEDOUT", "ENOSPC", "ENOSPC", REPLAYED + "ENOSPC", "EFENCED");
+
+        assertThat(keys.subList(0, 4)).containsOnly(keys.get(0));
+        assertThat(keys.get(4)).isNotEqualTo(keys.get(0));
+    }
+
     /** Sends a batch to a node that answers with these errors, the last of which is final. */
     private static List<String> keysOfAttempts(String... errors) throws IOException {
         List<String> keys = new CopyOnWriteArrayList<>();
@@ -43,6 +52,10 @@ class BatchSenderTest {
         node.createContext("/v1/transactions", exchange -> {
             try (exchange) {
                 String error = errors[keys.size()];
+                if (error.startsWith(REPLAYED)) {
+                    error = error.substring(REPLAYED.length());
+                    exchange.getResponseHeaders().add("Idempotency-Replayed", "true");
+                }
                 keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
                 byte[] body =
                         "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error).getBytes(UTF_8);
