@@ -42,6 +42,9 @@ final class LeaseKeeper {
     private @Nullable Held current;
     private boolean hasLostOne;
 
+    /** Until then, ticks send no unlocks and closes. A refused login may never work again, and must not be tried at each tick. */
+    private long pauseEndNanos;
+
     /** When this client last created a file in some directories, by their hash. Nobody gets the delegation of one while that file is open. */
     private final @Nullable Created[] created = new Created[64];
 
@@ -85,6 +88,7 @@ final class LeaseKeeper {
         this.calls = calls;
         this.label = label;
         this.nanoClock = nanoClock;
+        pauseEndNanos = nanoClock.getAsLong();
     }
 
     /** Opens a handle. The future completes under the monitor. */
@@ -253,16 +257,27 @@ final class LeaseKeeper {
         lease.unclosed.add(handle);
     }
 
-    /** Whether an unlock or a close must be sent again: it may not have arrived, or the disk was too full even for that. */
-    static boolean isStillDue(Outcome outcome) {
+    /**
+     * Takes the answer to an unlock or a close, and returns whether it must be sent again: it may not have arrived, the disk was too full even for
+     * that, or the login was refused. With a new token the lease goes on, and would keep the handle and its locks.
+     */
+    boolean mustRepeat(Outcome outcome) {
         MetroonException failure = Calls.failure(outcome);
+        if (Waits.isRefusal(failure, ErrorCode.EAUTH)) {
+            pauseEndNanos = nanoClock.getAsLong() + RENEW_NANOS;
+            return true;
+        }
         return failure instanceof RefusedException refused ? refused.is(ErrorCode.ENOSPC) : failure != null;
+    }
+
+    boolean pausesReleases() {
+        return nanoClock.getAsLong() - pauseEndNanos < 0;
     }
 
     /** Takes the answer to a close, and sends it again if it is still due. */
     void closed(OpenHandle handle, Outcome outcome) {
         handle.lease().saw(Calls.failure(outcome));
-        if (isStillDue(outcome)) {
+        if (mustRepeat(outcome)) {
             closeSoon(handle);
         } else {
             released(handle.lease());
@@ -324,7 +339,7 @@ final class LeaseKeeper {
             return;
         }
         long now = nanoClock.getAsLong();
-        int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS ? lease.unclosed.size() : 0;
+        int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS && !pausesReleases() ? lease.unclosed.size() : 0;
         for (; due > 0; due -= CLOSES_MAX) {
             sendCloses(lease, List.of());
         }

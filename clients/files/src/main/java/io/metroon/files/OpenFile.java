@@ -838,7 +838,7 @@ public final class OpenFile implements AutoCloseable {
                 .toList();
         return sendLock(last, file.queue::barrier).thenApply(outcomes -> {
             Outcome outcome = outcomes.get(outcomes.size() - 1);
-            if (last.size() > 1 && LeaseKeeper.isStillDue(outcome)) {
+            if (last.size() > 1 && files.leases.mustRepeat(outcome)) {
                 files.repeatSoon(() -> {
                     CompletableFuture<Outcome> unused = sendClose(held, owners);
                 });

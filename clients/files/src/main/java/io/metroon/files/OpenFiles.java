@@ -102,7 +102,7 @@ public final class OpenFiles implements AutoCloseable {
     /** The lasting opens without a handle, and since when. */
     private final Map<OpenFile, Long> unheld = new LinkedHashMap<>();
 
-    /** To be run at the next tick. */
+    /** The unlocks and closes that a tick is to send again. */
     private final List<Runnable> repetitions = new ArrayList<>();
 
     private long invalidations;
@@ -745,9 +745,11 @@ public final class OpenFiles implements AutoCloseable {
             if (leases.takeLoss()) {
                 byInode.values().forEach(file -> file.opens.forEach(OpenFile::replaceFencedHandle));
             }
-            List<Runnable> due = List.copyOf(repetitions);
-            repetitions.clear();
-            due.forEach(Runnable::run);
+            if (!leases.pausesReleases()) {
+                List<Runnable> due = List.copyOf(repetitions);
+                repetitions.clear();
+                due.forEach(Runnable::run);
+            }
         }
         holdDue();
     }

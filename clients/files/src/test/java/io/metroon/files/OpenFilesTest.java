@@ -3,8 +3,10 @@ package io.metroon.files;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Bytes;
@@ -32,10 +34,12 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -249,6 +253,49 @@ class OpenFilesTest {
         }
         after(OpenFiles.BUFFERED_NANOS);
         await().until(() -> direct.leases().list().get(0).handles() == 0);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCloseWhoseLoginIsRefused_isRepeatedAfterAPause(boolean locks) {
+        direct.accounts().addUser("root", List.of(), "a long password");
+        Accounts.TokenRequest wanted = new Accounts.TokenRequest(MetroonPath.ROOT, false, Optional.empty(), "test");
+        AtomicReference<String> token = new AtomicReference<>();
+        try (MetroonClient root = MetroonClient.builder()
+                        .endpoints(node.url())
+                        .user("root", "a long password")
+                        .build();
+                MetroonClient rotating = MetroonClient.builder()
+                        .endpoints(node.url())
+                        .discovery(false)
+                        .tokens(() -> Optional.ofNullable(token.get()))
+                        .build();
+                OpenFiles own = over(rotating)) {
+            Accounts accounts = root.blocking().accounts();
+            Accounts.NewToken first = accounts.createToken(wanted);
+            token.set(first.secret());
+            OpenFile stays = own.open(A, CREATE);
+            OpenFile file = own.open(A, OpenOptions.READ_WRITE);
+            if (locks) {
+                file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            } else {
+                file.write(0, text("refused"));
+            }
+            accounts.revokeToken(first.id());
+            Throwable unused = catchThrowable(file::close);
+            token.set(accounts.createToken(wanted).secret());
+
+            long sent = rotating.requestsSent();
+            nanos.addAndGet(LeaseKeeper.RENEW_NANOS - 1);
+            own.tick();
+            assertThat(rotating.requestsSent()).isEqualTo(sent);
+            nanos.incrementAndGet();
+            own.tick();
+
+            await().until(() -> root.blocking().leases().list().get(0).handles() == 1);
+            assertThat(stays.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isTrue();
+            unused = catchThrowable(stays::close);
+        }
     }
 
     /** The result of each write has all attributes, and the results of a batch are limited. */
