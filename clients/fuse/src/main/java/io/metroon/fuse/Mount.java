@@ -502,7 +502,7 @@ public final class Mount {
     /**
      * Sends what is buffered and ends the leases. Programs that still have files open get errors. Idempotent, and does nothing after {@link #suspend}.
      *
-     * @throws LostChangesException if the mount has ever lost changes
+     * @throws LostChangesException if the mount has ever lost changes of a delegation, or has lost writes of which no program was told
      */
     public synchronized void close() throws LostChangesException {
         closed = true;

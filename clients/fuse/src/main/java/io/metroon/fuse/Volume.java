@@ -46,6 +46,7 @@ import io.metroon.fuse.plain.Owners;
 import io.metroon.fuse.plain.Reasons;
 import io.metroon.fuse.plain.Remote;
 import io.metroon.fuse.plain.Request;
+import io.metroon.fuse.plain.UntoldLosses;
 import io.metroon.fuse.restart.Descriptors;
 import io.metroon.fuse.restart.InheritedNodes;
 import io.metroon.fuse.restart.Lanes;
@@ -92,6 +93,7 @@ final class Volume {
     private final SharedState state;
     private final Lanes lanes;
     private final OpenFiles files;
+    private final UntoldLosses untold;
     private final DiskCache disk;
     private final Reasons reasons;
     private final Identity identity;
@@ -155,6 +157,7 @@ final class Volume {
                 ? null
                 : new DelegatedRemote(client.blocking(), features, files, cache, delegations, failures);
         Remote remote = delegated == null ? new Remote(client.blocking(), features, files, cache, failures) : delegated;
+        untold = remote.untold;
         Inodes inodes = new Inodes(cache, remote, owners);
         MetroonClient sure = client.reading(ReadMode.LINEARIZABLE);
         reasons = new Reasons(
@@ -340,6 +343,16 @@ final class Volume {
         if (lost.isPresent()) {
             throw exception(lost.get());
         }
+        requireNoUntoldLoss();
+    }
+
+    private void requireNoUntoldLoss() throws LostChangesException {
+        List<String> paths = untold.describe();
+        if (!paths.isEmpty()) {
+            String others = paths.size() == 1 ? "" : " and " + (paths.size() - 1) + " more";
+            throw new LostChangesException(
+                    "writes to " + paths.get(0) + others + " may be lost, and no program was told", null);
+        }
     }
 
     /** See {@link Mount#close}. */
@@ -361,5 +374,6 @@ final class Volume {
         if (loss != null) {
             throw loss;
         }
+        requireNoUntoldLoss();
     }
 }

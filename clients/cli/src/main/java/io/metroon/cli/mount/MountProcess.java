@@ -278,7 +278,7 @@ record MountProcess(MountPoint point, Path state) {
         }
     }
 
-    /** For a process without a pid file. An fsync of the mounted directory stores what its delegations have answered. */
+    /** For a process without a pid file. An fsync of the mounted directory stores what its delegations have answered and killed programs have left, and reports losses. */
     private void syncAndUnmount() throws IOException {
         FileChannel top;
         try {

@@ -236,6 +236,7 @@ public final class DelegatedFileSystem extends Forwarding<Request> {
             @Override
             public void sync(long handle) {
                 delegations.sync(plain.directories().node(handle));
+                super.sync(handle);
             }
         };
     }

@@ -49,6 +49,10 @@ final class AbandonedChanges {
         await(node::equals);
     }
 
+    void awaitAll() {
+        await(changed -> true);
+    }
+
     private void await(Predicate<Node> matters) {
         if (running.isEmpty()) {
             return;

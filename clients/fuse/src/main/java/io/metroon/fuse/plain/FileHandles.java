@@ -291,7 +291,10 @@ public final class FileHandles implements Operations.Files<Request> {
     private Opened add(long number, Node node, OpenFile file, int flags) {
         Handle handle = new Handle(node, file, (flags & O_ACCMODE) != 0, ConcurrentHashMap.newKeySet());
         file.follow(() -> cache.path(node));
-        file.onLoss(() -> invalidator.lostWrites(node));
+        file.onLoss(() -> {
+            remote.untold.add(node);
+            invalidator.lostWrites(node);
+        });
         if (handle.writes) {
             remote.orderWrites(node, file);
         }
@@ -359,6 +362,25 @@ public final class FileHandles implements Operations.Files<Request> {
         Inodes.requireSize(offset, from.remaining());
         remote.abandoned.awaitAt(handle.node);
         dropPrivileges(request, handle.node, clearsSetId);
+        try {
+            write(handle, offset, from, flags);
+        } catch (ErrnoException failed) {
+            // No program waits for mapped pages.
+            if (flags != 0) {
+                noteTold(handle);
+            }
+            throw failed;
+        }
+    }
+
+    /** Follows a call that has failed, perhaps for lost writes. A killed program hears nothing. */
+    private void noteTold(Handle handle) {
+        if (!Thread.currentThread().isInterrupted() && !handle.file.isStored()) {
+            remote.untold.told(handle.node);
+        }
+    }
+
+    private void write(Handle handle, long offset, ByteBuffer from, int flags) {
         if ((flags & O_APPEND) == 0) {
             change(handle, file -> {
                 file.write(offset, from);
@@ -399,6 +421,9 @@ public final class FileHandles implements Operations.Files<Request> {
             if (handle.writes) {
                 change(handle, OpenFile::drain);
             }
+        } catch (ErrnoException failed) {
+            noteTold(handle);
+            throw failed;
         } finally {
             change(handle, file -> file.unlockAll(lockOwner, false));
             // Only now, so that the release or the next process ends the locks if this has not.

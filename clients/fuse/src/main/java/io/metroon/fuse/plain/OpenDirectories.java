@@ -142,9 +142,15 @@ public final class OpenDirectories implements Operations.Directories<Request> {
         return open.computeIfAbsent(handle, this::inherit);
     }
 
+    /** Each change of a name was durable when it was answered. The mounted directory also stands for what programs have left behind, which an unmount needs. */
     @Override
     public void sync(long handle) {
-        // Each change of a name was durable when it was answered.
+        if (node(handle).id == Operations.ROOT) {
+            remote.abandoned.awaitAll();
+            if (remote.untold.tellAll()) {
+                throw Errno.EIO.exception();
+            }
+        }
     }
 
     @Override

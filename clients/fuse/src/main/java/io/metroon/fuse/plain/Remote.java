@@ -49,6 +49,7 @@ public class Remote implements Feed.OwnChanges {
 
     public final OpenFiles files;
     public final PageBudget pages = new PageBudget();
+    public final UntoldLosses untold;
     final Gates gates = new Gates();
     final AbandonedChanges abandoned;
     private final Cache cache;
@@ -70,6 +71,7 @@ public class Remote implements Feed.OwnChanges {
         this.failures = failures;
         names = new ChangingNames(cache.clock);
         abandoned = new AbandonedChanges(cache);
+        untold = new UntoldLosses(cache, files);
     }
 
     /** Calls with the anchored path of a node. */

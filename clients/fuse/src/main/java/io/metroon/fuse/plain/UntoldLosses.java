@@ -1,0 +1,68 @@
+package io.metroon.fuse.plain;
+
+import io.metroon.files.OpenFiles;
+import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.kernel.ErrnoException;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+/**
+ * The files that have lost buffered writes in this process, until a program is told or the file is emptied or removed. Those of a program that was
+ * killed in an outage fail when no call is left to report it. Thread-safe.
+ */
+public final class UntoldLosses {
+    private static final int FILES_MAX = 4_096;
+
+    private final Cache cache;
+    private final OpenFiles files;
+    private final Map<Long, Node> byInode = new ConcurrentHashMap<>();
+
+    UntoldLosses(Cache cache, OpenFiles files) {
+        this.cache = cache;
+        this.files = files;
+    }
+
+    /** Doesn't block. */
+    void add(Node node) {
+        if (byInode.size() >= FILES_MAX) {
+            byInode.keySet().stream().findAny().ifPresent(byInode::remove);
+        }
+        byInode.put(node.inode, node);
+    }
+
+    void told(Node node) {
+        byInode.remove(node.inode);
+    }
+
+    /** For an fsync of the mounted directory. Returns whether there was a loss. */
+    boolean tellAll() {
+        List<Node> untold = nodes();
+        untold.forEach(this::told);
+        return !untold.isEmpty();
+    }
+
+    /** The files, for a message. */
+    public List<String> describe() {
+        return nodes().stream().map(this::describe).toList();
+    }
+
+    private String describe(Node node) {
+        try {
+            return cache.path(node).encoded();
+        } catch (ErrnoException gone) {
+            return "inode " + node.inode;
+        }
+    }
+
+    /** The library knows of fsyncs and truncations. */
+    private List<Node> nodes() {
+        List<Node> all = List.copyOf(byInode.values());
+        Set<Long> unreported = all.isEmpty() ? Set.of() : files.unreportedLosses();
+        return all.stream()
+                .filter(node -> unreported.contains(node.inode) && !cache.isRemoved(node))
+                .toList();
+    }
+}

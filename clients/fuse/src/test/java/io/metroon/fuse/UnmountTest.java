@@ -1,0 +1,139 @@
+package io.metroon.fuse;
+
+import static io.metroon.fuse.Machine.ROOT;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.HeldLock;
+import io.metroon.client.MetroonPath;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.fuse.ModelKernel.Descriptor;
+import io.metroon.fuse.kernel.ErrnoException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** What the end of a mount, and the fsync of its directory that may precede it, tell of buffered writes. */
+@Tag("full")
+@EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
+class UnmountTest {
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient rest = Machine.direct(node);
+
+    @AfterEach
+    void stop() {
+        node.close();
+    }
+
+    private Machine mount(boolean delegates) {
+        rest.putContent("/f", "old");
+        return new Machine(node, MetroonPath.ROOT, delegates, Bug.NONE);
+    }
+
+    /** Returns a descriptor whose write is lost. Only the close of a killed program and the writing of a mapped page have failed. */
+    @SuppressWarnings("try") // the lock works by being held
+    private Descriptor loseWrite(Machine machine) {
+        Descriptor file = machine.kernel.open(ROOT, "f", ModelKernel.O_WRONLY);
+        try (HeldLock foreign = rest.lock("/f")) {
+            machine.kernel.write(file, 0, "new");
+            closeKilled(machine, file);
+            assertThatThrownBy(() -> machine.kernel.writeBack(file, "page")).hasMessage("EBUSY");
+        }
+        return file;
+    }
+
+    private static void closeKilled(Machine machine, Descriptor file) {
+        Thread.currentThread().interrupt();
+        assertThatThrownBy(() -> machine.operations().files().flush(file.handle(), 0))
+                .isInstanceOf(ErrnoException.class);
+        assertThat(Thread.interrupted()).isTrue();
+    }
+
+    private static void release(Machine machine, Descriptor file) {
+        assertThatThrownBy(() -> machine.operations().files().release(file.handle()))
+                .hasMessage("EBUSY");
+    }
+
+    @Test
+    void aLossOfWhichNoProgramWasTold_failsTheUnmount() {
+        Machine machine = mount(false);
+        release(machine, loseWrite(machine));
+
+        assertThatThrownBy(machine.volume::awaitStored).isInstanceOf(LostChangesException.class);
+        assertThatThrownBy(machine::close)
+                .isInstanceOf(LostChangesException.class)
+                .hasMessageContaining("/f");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"write", "close", "fsync", "rewrite", "remove"})
+    void aLossThatIsReportedOrDiscarded_doesNot(String remedy) {
+        Machine machine = mount(false);
+        Descriptor file = loseWrite(machine);
+        switch (remedy) {
+            case "write" ->
+                assertThatThrownBy(() -> machine.kernel.write(file, 0, "more")).hasMessage("EBUSY");
+            case "close" ->
+                assertThatThrownBy(() -> machine.operations().files().flush(file.handle(), 0))
+                        .hasMessage("EBUSY");
+            case "fsync" ->
+                assertThatThrownBy(() -> machine.operations().files().sync(file.handle()))
+                        .hasMessage("EBUSY");
+            default -> {}
+        }
+        release(machine, file);
+        switch (remedy) {
+            case "rewrite" -> machine.kernel.writeFile(ROOT, "f", "again");
+            case "remove" -> machine.kernel.remove(ROOT, "f", false);
+            default -> {}
+        }
+
+        assertThatCode(machine::close).doesNotThrowAnyException();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSyncOfTheMountedDirectory_reportsALossOnce(boolean delegates) throws IOException {
+        try (Machine machine = mount(delegates)) {
+            release(machine, loseWrite(machine));
+
+            assertThatThrownBy(machine::sync).hasMessage("EIO");
+            machine.sync();
+        }
+    }
+
+    @Test
+    void aSyncOfTheMountedDirectory_waitsForTheWritesOfAKilledProgram() throws IOException {
+        try (Machine machine = mount(false)) {
+            long directory = machine.kernel.openDirectory(ROOT, "");
+            Descriptor file = machine.kernel.open(ROOT, "f", ModelKernel.O_WRONLY);
+            machine.network.holdChanges();
+            machine.kernel.write(file, 0, "new");
+            closeKilled(machine, file);
+
+            CompletableFuture<String> afterSync = new CompletableFuture<>();
+            Thread syncing = new Thread(() -> afterSync.complete(machine.outcome(
+                    () -> {
+                        machine.operations().directories().sync(directory);
+                        return rest.readString("/f");
+                    },
+                    () -> {})));
+            syncing.start();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> afterSync.isDone() || syncing.getState() == Thread.State.TIMED_WAITING);
+            machine.network.release();
+
+            assertThat(afterSync.join()).isEqualTo("new");
+        }
+    }
+}
