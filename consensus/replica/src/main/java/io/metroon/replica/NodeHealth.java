@@ -325,7 +325,7 @@ final class NodeHealth<R> {
             if (wasRebuilt) {
                 enter(quarantined + "; it was rebuilt from snapshot and log already: replace this node");
             } else {
-                rebuild.begin(comparison.agreedSlot());
+                rebuild.begin(comparison.trustedSlot());
             }
         }
     }

@@ -24,15 +24,21 @@ final class StateComparison {
     private final Map<Integer, TreeMap<Long, Hash128>> marks = new HashMap<>();
     private final Map<Integer, StateDifference> open = new TreeMap<>();
     private long agreedSlot;
+    private long trustedSlot;
     private long sharedSlot;
 
     StateComparison(int self) {
         this.self = self;
     }
 
-    /** The newest slot at which this replica agreed with a majority; 0 for none. */
+    /** The newest slot at which the state of this replica, since it was last rebuilt, agreed with a majority; 0 for none. */
     long agreedSlot() {
         return agreedSlot;
+    }
+
+    /** The newest slot at which this replica ever agreed with a majority, and so the newest that a rebuild may begin with; 0 for none. */
+    long trustedSlot() {
+        return trustedSlot;
     }
 
     /** The newest slot at which another member had the state of this replica; 0 for none, and while any is known to differ. */
@@ -45,9 +51,10 @@ final class StateComparison {
         return open;
     }
 
-    /** Forgets this replica's own checksums, since its state was rebuilt. */
+    /** Forgets this replica's own checksums, since its state was rebuilt: a command may have failed that was applied before. */
     void forgetOwn() {
         marks.remove(self);
+        agreedSlot = 0;
         sharedSlot = 0;
         open.clear();
     }
@@ -84,6 +91,7 @@ final class StateComparison {
                 .findAny();
         if (common.filter(own::equals).isPresent()) {
             agreedSlot = Math.max(agreedSlot, slot);
+            trustedSlot = Math.max(trustedSlot, slot);
         }
         if (counts.getOrDefault(own, 0) > 1) {
             sharedSlot = Math.max(sharedSlot, slot);
