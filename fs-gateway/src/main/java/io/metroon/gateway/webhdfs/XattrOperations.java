@@ -13,6 +13,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Attributes.Setting;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import java.util.List;
@@ -162,6 +163,10 @@ final class XattrOperations {
                     return TreeOperations.execute(request.call(), command);
                 })
                 .map(answer -> {
+                    // Only the command of replayOr leaves this code under a key, in place of a refusal of this façade.
+                    if (answer.reply() instanceof Refusal stored && stored.code() == ErrorCode.EEXIST) {
+                        throw HdfsResponses.failed("The first request with this idempotency key was refused.");
+                    }
                     HdfsResponses.stat(answer);
                     return HdfsResponses.empty().at(answer);
                 });

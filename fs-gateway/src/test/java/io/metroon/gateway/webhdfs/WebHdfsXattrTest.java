@@ -77,6 +77,20 @@ final class WebHdfsXattrTest {
     }
 
     @Test
+    void aRetryOfARefusal_getsTheSameException_afterItsCauseIsGone() {
+        metroon.send("PUT", "/v1/fs/refused");
+        String removal = "/webhdfs/v1/refused?op=REMOVEXATTR&xattr.name=user.a";
+        assertThat(thrown(metroon.send("PUT", removal, "Idempotency-Key", "early")))
+                .isEqualTo("403 IOException");
+
+        set("/refused", "user.a", "1", "CREATE");
+
+        assertThat(thrown(metroon.send("PUT", removal, "Idempotency-Key", "early")))
+                .isEqualTo("403 IOException");
+        assertThat(value("/refused", "xattr.name=user.a")).isEqualTo("\"1\"");
+    }
+
+    @Test
     void flags_createAndReplace_areChecked() {
         metroon.send("PUT", "/v1/fs/flags");
 
