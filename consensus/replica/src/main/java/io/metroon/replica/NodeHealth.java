@@ -49,6 +49,7 @@ final class NodeHealth<R> {
     private volatile String damage = "";
     private volatile Map<Integer, HealthReports.Dated> machines = Map.of();
     private volatile long secondedSlot;
+    private volatile boolean contradicted;
     private String setBack = "";
     private String shortOfSpace = "";
     private String waiting = "";
@@ -119,6 +120,11 @@ final class NodeHealth<R> {
      */
     boolean isAloneInDoubt(long slot) {
         return slot >= applier.doubtedFrom() && Math.min(slot, Math.max(1, applier.failedSlot())) > secondedSlot;
+    }
+
+    /** Whether the last state that another node has reported differs from that of this node. */
+    boolean isContradicted() {
+        return contradicted;
     }
 
     StateRebuilder<R> rebuilder() {
@@ -313,6 +319,7 @@ final class NodeHealth<R> {
     private void compare(int node, StateChecksum mark) {
         comparison.add(node, mark, members()).ifPresent(this::differs);
         secondedSlot = comparison.secondedSlot();
+        contradicted = !comparison.open().isEmpty();
         settleAgreements();
         updateAlarms();
     }
@@ -358,6 +365,7 @@ final class NodeHealth<R> {
         reports.quarantined(!setBack.isEmpty());
         comparison.forgetOwn();
         secondedSlot = 0;
+        contradicted = false;
         updateAlarms();
         passed(marks);
         if (quarantined.isEmpty()) {

@@ -156,8 +156,10 @@ final class SnapshotServer {
         }
     }
 
+    /** A member that had another state may have applied the failed command. Its copy would confirm the loss of that change. */
     private boolean mayGive(long slot) {
-        return !loop.health().isAloneInDoubt(slot) || isLastState();
+        NodeHealth<?> health = loop.health();
+        return !health.isAloneInDoubt(slot) || (!health.isContradicted() && isLastState());
     }
 
     /** Whether all other members ask for a state in vain. None can then contradict this node, and the doubt can't end without them. */
