@@ -27,17 +27,42 @@ final class Tail {
 
     /** Adds the entries that are applied to a namespace. */
     synchronized ReplicatedNamespace.Listener noting(Namespace namespace) {
+        know(namespace);
+        return new ReplicatedNamespace.Listener() {
+            @Override
+            public void applied(long stampMillis, byte[] command, boolean executed) {
+                add(new ArchivedEntry(
+                        namespace.revision(), stampMillis, ArchivedEntry.digestOf(namespace), executed, command));
+            }
+
+            @Override
+            public void retracted(long fromRevision) {
+                retract(fromRevision, namespace);
+            }
+        };
+    }
+
+    private void know(Namespace namespace) {
         knownRevision = namespace.revision();
         knownDigest = ArchivedEntry.digestOf(namespace);
-        return (stampMillis, command, executed) -> add(new ArchivedEntry(
-                namespace.revision(), stampMillis, ArchivedEntry.digestOf(namespace), executed, command));
+    }
+
+    private synchronized void retract(long fromRevision, Namespace replaced) {
+        dropFrom(fromRevision);
+        if (knownRevision >= fromRevision) {
+            know(replaced);
+        }
+    }
+
+    private void dropFrom(long revision) {
+        while (!entries.isEmpty() && entries.getLast().revision() >= revision) {
+            bytes -= entries.removeLast().bytes();
+        }
     }
 
     private synchronized void add(ArchivedEntry entry) {
         // A node that rebuilds a wrong state applies entries again.
-        while (!entries.isEmpty() && entries.getLast().revision() >= entry.revision()) {
-            bytes -= entries.removeLast().bytes();
-        }
+        dropFrom(entry.revision());
         entries.add(entry);
         bytes += entry.bytes();
         while (bytes > bytesMax && entries.size() > 1) {

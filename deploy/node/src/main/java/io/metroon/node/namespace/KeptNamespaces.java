@@ -16,17 +16,16 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** The states that a namespace has on its disk, for the log. */
 public final class KeptNamespaces implements KeptStates {
     private final Namespace namespace;
-    private final Executor readers;
+    private final Runnable onInstalled;
 
-    KeptNamespaces(Namespace namespace, Executor readers) {
-        this.readers = readers;
+    KeptNamespaces(Namespace namespace, Runnable onInstalled) {
+        this.onInstalled = onInstalled;
         this.namespace = namespace;
     }
 
@@ -87,7 +86,7 @@ public final class KeptNamespaces implements KeptStates {
             @Override
             public void install() {
                 namespace.install(state);
-                namespace.changes().tell(readers);
+                onInstalled.run();
             }
 
             @Override

@@ -88,6 +88,9 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
          * @param executed whether the command was neither refused nor answered from an idempotency key
          */
         void applied(long stampMillis, byte[] command, boolean executed);
+
+        /** A snapshot has replaced a suspect state. What was received from this revision on may be wrong, and may not come again. */
+        default void retracted(long fromRevision) {}
     }
 
     /**
@@ -538,7 +541,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public Optional<KeptStates> keeps() {
-        return Optional.of(new KeptNamespaces(namespace, readers));
+        return Optional.of(new KeptNamespaces(namespace, this::replaced));
     }
 
     @Override
@@ -549,6 +552,15 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     @Override
     public void load(InputStream snapshot) throws IOException {
         namespace.loadSnapshot(snapshot);
+        replaced();
+    }
+
+    /** The agreement that ends a doubt from now on is about the new state, and says nothing of the entries that led to the old one. */
+    private void replaced() {
+        long suspectFrom = suspicion.isWrong() ? 0 : failures.doubtedFrom();
+        if (listener != null && suspectFrom != Long.MAX_VALUE) {
+            listener.retracted(suspectFrom);
+        }
         namespace.changes().tell(readers);
     }
 
