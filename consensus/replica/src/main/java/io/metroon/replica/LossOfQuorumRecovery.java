@@ -101,6 +101,10 @@ public final class LossOfQuorumRecovery {
      * @param machine as it is on the disk
      */
     public static <R> void writeKeptState(Disk disk, StateMachine<R> machine) throws IOException {
+        writeKeptState(disk, LogSettings.DEFAULT, machine);
+    }
+
+    static <R> void writeKeptState(Disk disk, LogSettings settings, StateMachine<R> machine) throws IOException {
         Meta meta = MetaFile.load(disk).meta();
         SnapshotStore store =
                 SnapshotStore.open(disk, SNAPSHOTS, meta.identity().cluster());
@@ -113,11 +117,11 @@ public final class LossOfQuorumRecovery {
                     .toList();
             long newest =
                     checkpoints.stream().mapToLong(Applier.Content::slot).reduce(machine.appliedSlot(), Math::max);
-            if (reachFrom(written, disk, meta) >= newest) {
+            if (reachFrom(written, disk, settings, meta) >= newest) {
                 return;
             }
             for (Applier.Content checkpoint : checkpoints) {
-                if (reachFrom(checkpoint.slot(), disk, meta) >= newest) {
+                if (reachFrom(checkpoint.slot(), disk, settings, meta) >= newest) {
                     write(checkpoint, store);
                     return;
                 }
@@ -133,8 +137,8 @@ public final class LossOfQuorumRecovery {
     }
 
     /** How far the log leads from a state at this slot; -1 if {@link #assess} would refuse that state. */
-    private static long reachFrom(long slot, Disk disk, Meta meta) throws IOException {
-        RecoveredLog opened = WriteAheadLog.open(disk, LOG, LogSettings.DEFAULT, meta, slot, slot, WAITING_BYTES_MAX);
+    private static long reachFrom(long slot, Disk disk, LogSettings settings, Meta meta) throws IOException {
+        RecoveredLog opened = WriteAheadLog.open(disk, LOG, settings, meta, slot, slot, WAITING_BYTES_MAX);
         try {
             return lacksState(opened) ? -1 : keptUpTo(opened);
         } finally {

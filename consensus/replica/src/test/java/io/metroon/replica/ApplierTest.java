@@ -32,7 +32,7 @@ class ApplierTest {
             List.of(new Member(1, new StoreId(1, 1), Member.Role.VOTER, 0, "127.0.0.1:1", "127.0.0.1:2")));
 
     /** A state machine that counts its slots, and keeps its states in memory, which serves as its disk. */
-    private static final class Counter implements StateMachine<Long>, KeptStates {
+    static final class Counter implements StateMachine<Long>, KeptStates {
         private record Saved(long slot, byte[] note) implements Kept {
             @Override
             public void writeTo(OutputStream out) {}
@@ -46,6 +46,7 @@ class ApplierTest {
         private Supplier<byte[]> notes = () -> new byte[0];
         private final List<Long> prepared = new ArrayList<>();
         private long slot;
+        private long doubtedFrom = Long.MAX_VALUE;
 
         Counter(long slot, byte[] note, List<Kept> kept) {
             this.slot = slot;
@@ -56,6 +57,16 @@ class ApplierTest {
         /** The same after a clean stop. */
         Counter reopened() {
             return new Counter(slot, notes.get(), kept);
+        }
+
+        Counter inDoubt() {
+            doubtedFrom = 0;
+            return this;
+        }
+
+        @Override
+        public long doubtedFrom() {
+            return doubtedFrom;
         }
 
         @Override

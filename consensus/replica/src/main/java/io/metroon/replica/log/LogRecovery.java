@@ -36,7 +36,7 @@ final class LogRecovery {
         SegmentScan last = scan(lastNumber);
         replay.segment(last, true);
         replay.finish();
-        if (replay.config().members().size() == 1 && replay.hasLosses()) {
+        if (replay.config().members().size() == 1 && replay.hasLossesInLastSegment()) {
             // The new segment leaves out what is damaged, and no peer has it: an operator may still read most of it.
             files.keepAsDamaged(lastNumber);
         }

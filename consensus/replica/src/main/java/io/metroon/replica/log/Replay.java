@@ -49,6 +49,8 @@ final class Replay {
     private long highestSlot;
     private long coveredLsn;
     private String where = "";
+    /** Whether something in the segment read last can't be read. */
+    private boolean flawed;
 
     Replay(Meta meta, LogSettings settings, long snapshotSlot, long stateSlot) {
         this.meta = meta;
@@ -63,6 +65,7 @@ final class Replay {
     /** Reads the next segment. */
     void segment(SegmentScan scan, boolean last) throws IOException {
         where = SegmentFiles.name(scan.segment());
+        flawed = false;
         kept.clear();
         forgetUnfinishedBatch();
         if (last && scan.isEnded()) {
@@ -127,6 +130,7 @@ final class Replay {
     }
 
     private void dropTail(int offset) {
+        flawed = true;
         findings.add(new RecoveryFinding(
                 RecoveryFinding.Severity.NOTE,
                 where + " at " + offset,
@@ -162,6 +166,7 @@ final class Replay {
             expected = 1;
         } else if (!head || first.slot() > snapshotSlot) {
             lose(expected - 1, 0);
+            flawed = !head; // else the records were in segments that are gone
         }
     }
 
@@ -247,6 +252,7 @@ final class Replay {
     }
 
     private void lose(long lastLsn, int offset) {
+        flawed = true;
         findings.add(new RecoveryFinding(
                 RecoveryFinding.Severity.FAULT,
                 where + " at " + offset,
@@ -312,6 +318,7 @@ final class Replay {
     }
 
     private void warn(int offset, String what) {
+        flawed = true;
         findings.add(new RecoveryFinding(RecoveryFinding.Severity.WARNING, where + " at " + offset, what));
     }
 
@@ -387,9 +394,9 @@ final class Replay {
         return slots.faults(snapshotSlot, stateSlot, config, enteredLsn);
     }
 
-    /** Whether records, or the value of a vote in the last segment, can't be read. */
-    boolean hasLosses() {
-        return !faults().isEmpty()
+    /** Whether the last segment is damaged, and votes or their values may be lost by that. */
+    boolean hasLossesInLastSegment() {
+        return (flawed && !faults().isEmpty())
                 || kept.stream().anyMatch(found -> found.header().kind().isVote() && found.state() != State.WHOLE);
     }
 

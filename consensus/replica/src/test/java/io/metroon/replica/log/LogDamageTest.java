@@ -85,6 +85,25 @@ class LogDamageTest {
         assertThat(intact.exists(copy)).isFalse();
     }
 
+    @Test
+    void anOnlyMember_keepsTheSegmentWithRecordsThatItLost() throws IOException {
+        LogModel model = filled();
+        int lost = 0;
+        for (int block = 0; block < SMALL.segmentBytes() / BLOCK / 2; block++) {
+            for (int identifiers = 1; identifiers <= 4; identifiers++) {
+                MemoryDisk damaged = model.disk.copy();
+                damaged.overwrite(FIRST, block, (byte) 0xa5);
+                damaged.overwrite(FIRST, SMALL.segmentBytes() / BLOCK - identifiers, (byte) 0x5a);
+                if (!checkOrRefused(model, damaged.copy())
+                        && !model.reopen(damaged).faults().isEmpty()) {
+                    lost++;
+                    assertThat(damaged.exists(FIRST + ".damaged")).isTrue();
+                }
+            }
+        }
+        assertThat(lost).isPositive();
+    }
+
     private static ByteBuffer content(MemoryDisk disk, String name) throws IOException {
         try (DiskFile file = disk.openForReading(name)) {
             ByteBuffer all = ByteBuffer.allocate((int) file.size());
