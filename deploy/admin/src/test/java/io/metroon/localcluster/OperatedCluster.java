@@ -354,17 +354,19 @@ final class OperatedCluster implements AutoCloseable {
         return call(node, method, target, json.getBytes(StandardCharsets.UTF_8));
     }
 
-    Answer call(int node, String method, String target, byte[] body) {
+    Answer call(int node, String method, String target, byte[] body, String... headers) {
         Machine machine = machines.get(node);
         if (machine == null) {
             return new Answer(0, new byte[0]);
         }
-        HttpRequest request = HttpRequest.newBuilder(URI.create("http://" + machine.own.http() + target))
+        HttpRequest.Builder request = HttpRequest.newBuilder(URI.create("http://" + machine.own.http() + target))
                 .timeout(Duration.ofSeconds(30))
                 .header("Content-Type", "application/json")
-                .method(method, HttpRequest.BodyPublishers.ofByteArray(body))
-                .build();
-        return http.sendAsync(request, HttpResponse.BodyHandlers.ofByteArray())
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
+        return http.sendAsync(request.build(), HttpResponse.BodyHandlers.ofByteArray())
                 .thenApply(response -> new Answer(response.statusCode(), response.body()))
                 .exceptionally(failure -> new Answer(0, failure.toString().getBytes(StandardCharsets.UTF_8)))
                 .join();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
@@ -137,6 +138,25 @@ class RoutineTasksTest {
         assertThat(cluster.nodes())
                 .filteredOn(node -> cluster.chunks(node).contains(hash))
                 .hasSizeGreaterThan(1);
+    }
+
+    @Test
+    void theRetryOfAnUpload_isAcknowledgedWithTheCopiesThatItsFirstAttemptLost() throws IOException {
+        byte[] bytes = AcknowledgedFiles.bytes(0, AcknowledgedFiles.BYTES);
+        String hash = AcknowledgedFiles.hash(bytes);
+        Callable<OperatedCluster.Answer> upload =
+                () -> cluster.call(1, "PUT", "/v1/content/once", bytes, "Idempotency-Key", "once");
+        soon().until(upload, OperatedCluster.Answer::ok);
+        soon().until(() -> cluster.chunks(1).contains(hash) && cluster.chunks(2).contains(hash));
+        cluster.remove(3);
+        // As if only members that left before the command had stored the chunk.
+        for (int node : cluster.nodes()) {
+            new ClusterDirectory(cluster.directory(node).resolve("content").resolve(hash.substring(0, 2))).delete();
+        }
+
+        soon().until(upload, OperatedCluster.Answer::ok);
+
+        assertThat(cluster.answered(2, "GET", "/v1/content/once", "").body()).isEqualTo(bytes);
     }
 
     @Test

@@ -55,7 +55,7 @@ final class ChunkUpload {
         DONE
     }
 
-    private static final int CHUNKS_PER_COMMAND = 256;
+    static final int CHUNKS_PER_COMMAND = 256;
 
     /** One is hashed, one is on the network, and one is synced. */
     private static final int STORING_MAX = 3;

@@ -16,6 +16,8 @@ import io.metroon.namespace.model.UploadId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -73,6 +75,8 @@ final class Uploads {
         private final AtomicLong bytes = new AtomicLong();
         /** The puts of chunks that no command has named yet. They must not refer to their bytes. */
         private final Map<Chunk, Put> unstaged = new HashMap<>();
+        /** The last chunks, staged or not: an earlier attempt may have left any of them to its last command. */
+        private final Deque<Chunk> recent = new ArrayDeque<>();
 
         private volatile CompletableFuture<@Nullable Void> earlierEnd = new CompletableFuture<>();
         private boolean ended;
@@ -110,6 +114,10 @@ final class Uploads {
         }
 
         private Future<Void> put(Named named, ChunkBytes content) {
+            recent.add(named.chunk());
+            if (recent.size() > ChunkUpload.CHUNKS_PER_COMMAND) {
+                recent.remove();
+            }
             return ended
                     ? Future.failedFuture("the upload has ended")
                     : unstaged.computeIfAbsent(
@@ -125,20 +133,29 @@ final class Uploads {
         Future<RevisionedReply> name(List<Chunk> chunks, Supplier<Future<RevisionedReply>> command) {
             List<Chunk> stored =
                     chunks.stream().filter(unstaged::containsKey).distinct().toList();
-            if (stored.isEmpty()) {
+            if (recent.isEmpty()) {
                 return command.get();
+            } else if (stored.isEmpty()) {
+                return command.get().compose(answer -> acknowledge(answer, Future::succeededFuture));
             }
             long oldest =
                     unstaged.values().stream().mapToLong(Put::generation).min().orElseThrow();
             return confirm(stored, oldest)
-                    .compose(generation -> command.get().compose(answer -> acknowledge(answer, stored, generation)));
+                    .compose(generation ->
+                            command.get().compose(answer -> acknowledge(answer, () -> confirm(stored, generation))));
         }
 
-        private Future<RevisionedReply> acknowledge(RevisionedReply answer, List<Chunk> stored, long generation) {
-            if (answer.replayed() || answer.reply() instanceof Refusal) {
+        private Future<RevisionedReply> acknowledge(RevisionedReply answer, Supplier<Future<?>> confirmOwn) {
+            if (answer.reply() instanceof Refusal) {
                 return Future.succeededFuture(answer);
             }
-            return confirm(stored, generation)
+            Future<?> confirmed = answer.replayed()
+                    ? Future.fromCompletionStage(
+                            config.store()
+                                    .confirmRetry(recent.stream().distinct().toList(), answer.revision()),
+                            context)
+                    : confirmOwn.get();
+            return confirmed
                     .map(answer)
                     .recover(failure -> Future.failedFuture(HttpErrors.outcomeUnknown(
                             "the members changed during this write, and its content lacks copies: "

@@ -52,6 +52,17 @@ public interface ContentStore extends AutoCloseable {
     }
 
     /**
+     * Takes the place of the second {@link #confirm} for a retry whose command was executed before. That attempt has named the same bytes
+     * otherwise, and may not have lived to confirm them.
+     *
+     * @param repeated the chunks that the retry has stored, from which missing copies are made
+     * @param revision at which the command was executed
+     */
+    default CompletionStage<Void> confirmRetry(List<Chunk> repeated, long revision) {
+        return CompletableFuture.allOf();
+    }
+
+    /**
      * Reads bytes of a chunk and verifies them.
      *
      * @param offset of the first byte, 0 or more

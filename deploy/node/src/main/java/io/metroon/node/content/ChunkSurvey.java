@@ -17,6 +17,8 @@ import io.metroon.node.peer.PeerClient;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
@@ -24,6 +26,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 
@@ -124,6 +127,38 @@ final class ChunkSurvey {
             letters.appendByte(own.apply(Chunk.read(in)).letter());
         }
         return Response.whole(Response.OK, MEDIA_TYPE, letters);
+    }
+
+    /** The chunks that fewer voters report than a put needs. It waits for no voter once the others suffice. Blocks on this node's disks. */
+    Future<Set<Chunk>> scarce(List<Chunk> chunks, Members members) {
+        if (chunks.isEmpty()) {
+            return Future.succeededFuture(Set.of());
+        }
+        Map<Chunk, Integer> wanted = new ConcurrentHashMap<>();
+        chunks.forEach(chunk -> wanted.put(chunk, members.needed()));
+        Promise<Set<Chunk>> scarce = Promise.promise();
+        Handler<List<State>> count = states -> {
+            for (int index = 0; index < states.size(); index++) {
+                if (states.get(index) == State.PRESENT) {
+                    wanted.computeIfPresent(chunks.get(index), (chunk, copies) -> copies == 1 ? null : copies - 1);
+                }
+            }
+            if (wanted.isEmpty()) {
+                scarce.tryComplete(Set.of());
+            }
+        };
+        if (members.votes()) {
+            count.handle(chunks.stream().map(chunk -> own(chunk, false)).toList());
+        }
+        Future.join(members.voters().stream()
+                        .map(peer -> ask(peer, chunks).andThen(answer -> {
+                            if (answer.succeeded()) {
+                                count.handle(answer.result());
+                            }
+                        }))
+                        .toList())
+                .onComplete(all -> scarce.tryComplete(Set.copyOf(wanted.keySet())));
+        return scarce.future();
     }
 
     /** Asks for up to {@link #CHUNKS_MAX} chunks. Fails if the node doesn't answer, or is of a release without this route. */

@@ -20,9 +20,12 @@ import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.disk.DiskRoom;
 import io.metroon.node.disk.NodeDisks;
+import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -60,6 +63,7 @@ final class NodeChunks implements ContentStore {
     private final CountDownLatch adoptionTried = new CountDownLatch(1);
     private volatile Opened opened;
     private volatile @Nullable ChunkCache cache;
+    private volatile @Nullable ChunkSurvey survey;
     private volatile boolean diskMayHaveChunks;
     private volatile boolean movedUnlogged;
 
@@ -257,14 +261,45 @@ final class NodeChunks implements ContentStore {
         return unwrapped(CompletableFuture.supplyAsync(this::generation, blocking)
                 .thenCompose(now -> now == generation
                         ? CompletableFuture.completedFuture(now)
-                        : CompletableFuture.runAsync(() -> chunks.forEach(this::storeAgain), confirmations)
+                        : CompletableFuture.runAsync(
+                                        () -> chunks.forEach(chunk -> storeAgain(chunk, chunk)), confirmations)
                                 .thenCompose(stored -> confirm(chunks, now))));
     }
 
-    private void storeAgain(Chunk chunk) {
+    /** The survey needs this store, so it is made later. */
+    void surveyWith(ChunkSurvey made) {
+        survey = made;
+    }
+
+    @Override
+    public CompletionStage<Void> confirmRetry(List<Chunk> repeated, long revision) {
+        if (!placement().isOnDisks() || replica.epoch() == 1) {
+            return CompletableFuture.allOf();
+        }
+        Map<Chunk, Chunk> sources = new HashMap<>();
+        // Only what lacks copies is stored again: all of it could take longer than the client waits, at each retry.
+        return unwrapped(CompletableFuture.supplyAsync(
+                        () -> {
+                            repeated.forEach(source -> namespace
+                                    .namedAlike(source, revision)
+                                    .forEach(named -> sources.put(named, source)));
+                            return Objects.requireNonNull(survey)
+                                    .scarce(List.copyOf(sources.keySet()), replica.members());
+                        },
+                        blocking)
+                .thenCompose(Future::toCompletionStage)
+                .thenCompose(scarce -> scarce.isEmpty()
+                        ? CompletableFuture.allOf()
+                        : CompletableFuture.runAsync(
+                                () -> scarce.forEach(
+                                        named -> storeAgain(named, Objects.requireNonNull(sources.get(named)))),
+                                confirmations)));
+    }
+
+    private void storeAgain(Chunk chunk, Chunk source) {
         try {
             if (!namespace.isGarbage(chunk)) {
-                Transfers.await(put(chunk, readWhole(chunk)));
+                Transfers.await(put(chunk, readWhole(source)));
             }
         } catch (ContentStoreException e) {
             // No file is damaged: the writer has the bytes, and can send them again.
@@ -272,7 +307,7 @@ final class NodeChunks implements ContentStore {
                     e.isLoss()
                             ? new ContentStoreException(
                                     Kind.UNAVAILABLE,
-                                    "the members that had stored chunk " + chunk + " are gone; start again",
+                                    "the members that had stored chunk " + source + " are gone; start again",
                                     e)
                             : e);
         }

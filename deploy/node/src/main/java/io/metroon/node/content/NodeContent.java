@@ -121,6 +121,7 @@ public final class NodeContent {
                 new NodeHoldings(namespace, replica, settings, store::placement, clockMillis, directory.keepChunks());
         LostChunks lost = new LostChunks(directory.lostChunks());
         ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk, holdings, lost);
+        store.surveyWith(survey);
         repair = new ChunkRepair(disks, backlog, holdings, counts, new LossInquiry(replica, survey, lost), sweepMillis);
         exams = new NodeExams(vertx, keys, replica, nodeDisks);
         checks = CopyCensus.checks(namespace, replica, store, survey, holdings, exams);

@@ -429,6 +429,27 @@ public final class Extents {
                 .toList();
     }
 
+    /**
+     * The chunks in use with the same bytes as this one, which the entry at a revision has named. A row tells only its last change, so these
+     * are the ones that changed first from that revision on. They may be of a later upload, if the entry's own have changed again or are gone.
+     */
+    public static List<Chunk> namedAlike(View view, Chunk chunk, long revision) {
+        List<Chunk> first = new ArrayList<>();
+        long firstChanged = Long.MAX_VALUE;
+        for (Iterator<Row> rows = view.scan(Table.CHUNK, chunk.hash(), Chunk.HASH_BYTES); rows.hasNext(); ) {
+            Row row = rows.next();
+            long changed = RowFormat.revision(row.value());
+            if (revision <= changed && changed <= firstChanged) {
+                if (changed < firstChanged) {
+                    first.clear();
+                    firstChanged = changed;
+                }
+                first.add(heldChunk(row));
+            }
+        }
+        return first;
+    }
+
     /** The chunk of a row of {@link Table#CHUNK}. */
     public static Chunk heldChunk(Row row) {
         ByteReader in = RowFormat.payload(row.value());

@@ -619,6 +619,11 @@ public final class Namespace implements AutoCloseable {
         return Extents.held(state.view(), after, chunksMax);
     }
 
+    /** See {@link Extents#namedAlike}. */
+    public List<Chunk> namedAlike(Chunk chunk, long revision) {
+        return Extents.namedAlike(state.view(), chunk, revision);
+    }
+
     /**
      * Writes a snapshot of a state, in the format of {@link SnapshotWriter}. Runs concurrently with the apply thread.
      *

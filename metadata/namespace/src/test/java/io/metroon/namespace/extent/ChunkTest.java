@@ -105,6 +105,20 @@ class ChunkTest {
     }
 
     @Test
+    void theChunkOfAnEntry_isFoundByItsBytes_amongThoseOfOtherUploads() {
+        Chunk own = chunk(1, 10, DEADLINE + 2);
+        Chunk retried = chunk(1, 10, DEADLINE + 3);
+        tester.must(put("/earlier", null, chunk(1, 10, DEADLINE + 1)));
+        tester.must(put("/own", null, own, chunk(2)));
+        long revision = tester.namespace.revision();
+        tester.must(put("/shares", null, own));
+        tester.must(put("/later", null, chunk(1, 10, DEADLINE)));
+
+        assertThat(tester.namespace.namedAlike(retried, revision)).containsExactly(own);
+        assertThat(tester.namespace.namedAlike(chunk(0), revision)).isEmpty();
+    }
+
+    @Test
     void anUpload_isVisibleOnlyWhenComplete() {
         UploadId first = stage(null, chunk(1), chunk(2));
         assertThat(tester.names("/")).isEmpty();
