@@ -113,6 +113,17 @@ class UnmountTest {
     }
 
     @Test
+    void aSyncOfTheMountedDirectory_leavesALossToItsWriter() throws IOException {
+        try (Machine machine = mount(false)) {
+            Descriptor file = loseWrite(machine);
+
+            machine.sync();
+
+            assertThatThrownBy(() -> machine.kernel.close(file)).hasMessage("EBUSY");
+        }
+    }
+
+    @Test
     void aSyncOfTheMountedDirectory_waitsForTheWritesOfAKilledProgram() throws IOException {
         try (Machine machine = mount(false)) {
             long directory = machine.kernel.openDirectory(ROOT, "");

@@ -37,9 +37,9 @@ public final class UntoldLosses {
         byInode.remove(node.inode);
     }
 
-    /** For an fsync of the mounted directory. Returns whether there was a loss. */
+    /** For an fsync of the mounted directory. Returns whether there was a loss that no writer is left to report. */
     boolean tellAll() {
-        List<Node> untold = nodes();
+        List<Node> untold = nodes().stream().filter(node -> node.writers == 0).toList();
         untold.forEach(this::told);
         return !untold.isEmpty();
     }
