@@ -234,6 +234,74 @@ class RestartTest {
         }
     }
 
+    @Test
+    void aShortReadOfAFileThatNobodyHasCut_passes() throws IOException {
+        try (Machine here = mount(false)) {
+            ModelKernel.Descriptor file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.kernel.write(file, 0, "abc");
+            here.restart(false, () -> {});
+
+            // The kernel reads a partly written page only once.
+            ByteBuffer page = ByteBuffer.allocate(4_096);
+            here.operations().files().read(file.handle(), 0, page);
+            assertThat(page.position()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void aWaitingCreate_doesNotFollowADirectoryThatHasMovedBetweenTwoProcesses() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            here.kernel.writeFile(ROOT, "d/f", "old");
+            CompletableFuture<Void> answered = new CompletableFuture<>();
+            here.restart(true, () -> {
+                rest.delete(MetroonPath.of("/d/f"));
+                rest.rename(MetroonPath.of("/d"), MetroonPath.of("/e"));
+                here.kernel.onDroppedName = answered::join;
+            });
+
+            try {
+                // The kernel checks only the last name again, and ignores an ESTALE for it.
+                assertThatThrownBy(() -> here.kernel.mkdir(ROOT, "d/f")).hasMessage("ENOENT");
+            } finally {
+                answered.complete(null);
+            }
+        }
+    }
+
+    @Test
+    void aCreateInAWorkingDirectoryThatHasMovedAfterARestart_succeeds() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            for (int i = 0; i < 64; i++) {
+                here.kernel.mkdir(ROOT, "d/" + i);
+            }
+            here.kernel.chdir(ROOT, "d");
+            here.restart(false, () -> rest.rename(MetroonPath.of("/d"), MetroonPath.of("/e")));
+
+            for (String name : List.of("a", "b", "c")) {
+                here.kernel.mkdir(Machine.unseen(ROOT), name);
+                assertThat(rest.stat("/e/" + name).isDirectory()).isTrue();
+            }
+        }
+    }
+
+    @Test
+    void aSecondWalk_isKnownAsSuch_ifTheFirstMetANodeThatNoProcessFinds() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            here.kernel.mkdir(ROOT, "e");
+            here.kernel.writeFile(ROOT, "d/f", "replaced");
+            between(here, () -> {
+                rest.delete(MetroonPath.of("/d"), true);
+                rest.putContent(MetroonPath.of("/e/f"), "new".getBytes(UTF_8));
+                rest.rename(MetroonPath.of("/e"), MetroonPath.of("/d"));
+            });
+
+            assertThat(here.kernel.readFile(ROOT, "d/f")).isEqualTo("new");
+        }
+    }
+
     /** The next call walks its path, and waits for a new process. Another client acts before that starts. */
     private static void between(Machine here, Runnable change) {
         here.kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> here.restart(true, change));

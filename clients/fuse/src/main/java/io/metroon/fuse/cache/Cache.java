@@ -582,7 +582,7 @@ public final class Cache {
         if (link.node.lookups > 0) {
             link.node.movedVersion = version;
             link.node.moved = clock.now();
-            link.directory.lostNames |= Node.bit(link.name);
+            link.directory.lostNames |= 1L << link.name.hashCode();
             link.directory.lostName = link.node.moved;
         }
     }

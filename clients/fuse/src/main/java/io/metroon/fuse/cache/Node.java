@@ -74,7 +74,7 @@ public final class Node {
 
     /** A revision by which that had happened; the largest number if none is known. */
     public volatile long movedVersion;
-    /** The {@link #bit} of each name that this directory has lost so, or that the kernel has from an earlier process. */
+    /** A bit for the hash of each name that this directory has lost so. */
     volatile long lostNames;
     /** When it last lost one. */
     public volatile Moment lostName = Moment.NEVER;
@@ -122,10 +122,6 @@ public final class Node {
             this.name = name;
             this.node = node;
         }
-
-        NodeRecords.Name recorded() {
-            return new NodeRecords.Name(directory.id, name);
-        }
     }
 
     Node(long id, long snapshot, Stat stat) {
@@ -152,11 +148,7 @@ public final class Node {
 
     /** Whether another client may ever have taken this name from a directory while the kernel knew it. */
     public boolean mayHaveLost(Octets name) {
-        return (lostNames & bit(name)) != 0;
-    }
-
-    static long bit(Octets name) {
-        return 1L << name.hashCode();
+        return (lostNames & (1L << name.hashCode())) != 0;
     }
 
     /** What st_ino shows for an inode that is in the same tree as this node. */

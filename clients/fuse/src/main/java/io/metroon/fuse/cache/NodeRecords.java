@@ -44,9 +44,6 @@ public final class NodeRecords {
     private final Map<Long, Integer> inherited;
     private final Map<Past, Long> pastIds = new HashMap<>();
     private final Set<Long> lost = new HashSet<>();
-    /** By directory, the bits of the names in the inherited records. */
-    private final Map<Long, Long> inheritedNames = new HashMap<>();
-
     private final Map<Node, List<Name>> formerNames = new HashMap<>();
     private final ByteBuffer scratch = ByteBuffer.allocate(RECORD_BYTES_MAX);
 
@@ -60,7 +57,11 @@ public final class NodeRecords {
             boolean gone,
             long inode,
             long contentVersion,
-            List<Name> names) {}
+            List<Name> names) {
+        public boolean hasName(Node directory, Octets name) {
+            return names.contains(new Name(directory.id, name));
+        }
+    }
 
     private record Past(Name name, long inode, long contentVersion) {}
 
@@ -68,9 +69,8 @@ public final class NodeRecords {
         this.state = state;
         inherited = state.index(Kind.NODE);
         inherited.forEach((id, slot) -> {
-            Inherited node = read(slot);
-            node.names.forEach(name -> inheritedNames.merge(name.directory, Node.bit(name.name), (a, b) -> a | b));
             if (NodeTable.inodeOf(id).isEmpty()) {
+                Inherited node = read(slot);
                 node.names.forEach(name -> pastIds.put(new Past(name, node.inode, node.contentVersion), id));
             }
         });
@@ -117,7 +117,7 @@ public final class NodeRecords {
     /** Precedes the removal of a link that another client has taken. */
     void keepFormer(Link link) {
         if (link.node.lookups > 0) {
-            keepFormer(link.node, link.recorded());
+            keepFormer(link.node, name(link));
         }
     }
 
@@ -130,10 +130,14 @@ public final class NodeRecords {
         }
     }
 
+    private static Name name(Link link) {
+        return new Name(link.directory.id, link.name);
+    }
+
     /** After a node has got a link, which may be a former name. */
     void linked(Link link) {
         List<Name> names = formerNames.isEmpty() ? null : formerNames.get(link.node);
-        if (names != null && names.remove(link.recorded()) && names.isEmpty()) {
+        if (names != null && names.remove(name(link)) && names.isEmpty()) {
             formerNames.remove(link.node);
         }
     }
@@ -196,9 +200,6 @@ public final class NodeRecords {
 
     /** Tells a new node of the table what the kernel has of it. */
     void adopt(Node node) {
-        if (!inheritedNames.isEmpty()) {
-            node.lostNames = Objects.requireNonNullElse(inheritedNames.remove(node.id), 0L);
-        }
         Inherited old = inherited(node.id);
         if (old != null) {
             old.names.forEach(name -> keepFormer(node, name));

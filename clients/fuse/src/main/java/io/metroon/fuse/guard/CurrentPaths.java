@@ -107,6 +107,11 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         takeover = cache.clock.now();
     }
 
+    /** Notes an ESTALE in the middle of a walk, or for a node that the cache doesn't have. */
+    public void expectSecondWalk(Caller caller) {
+        walks.expect(caller, List.of(), Refused.REQUEST, Evidence.NONE);
+    }
+
     /** Takes a descriptor of an earlier process. */
     public void inherit(long handle, long node, boolean isDirectory) {
         (isDirectory ? openDirectories : openFiles).add(handle, node);
@@ -131,14 +136,14 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             boolean maybeElsewhere = failed.errno() == Errno.ENOENT
                     && !walk.straight()
                     && hasMoved(parent, walk, since)
-                    && !isLeftToCreate(caller, parent, name);
+                    && !isLeftToCreate(caller, parent, name, since);
             if (!maybeElsewhere && failed.errno() != Errno.ESTALE) {
                 throw failed;
             }
             walks.expect(
                     caller,
                     List.of(new End(parent, name, true, 0)),
-                    parent.mayHaveLost(name) ? Refused.REVALIDATION : Refused.LOOKUP,
+                    mayBeCached(parent, name, since) ? Refused.REVALIDATION : Refused.LOOKUP,
                     walk);
             throw Errno.ESTALE.exception();
         }
@@ -148,9 +153,15 @@ public final class CurrentPaths extends Translating<Caller, Request> {
      * The kernel ignores an ESTALE for a name that it still has, so the create behind the lookup must get one too. If the kernel no longer had
      * the name, that would be the second, and fail the program. So only the create gets it.
      */
-    private boolean isLeftToCreate(Caller caller, Node parent, Octets name) {
-        Intent intent = parent.mayHaveLost(name) ? host.intent(caller, name.toBytes()) : Intent.USES;
+    private boolean isLeftToCreate(Caller caller, Node parent, Octets name, long since) {
+        Intent intent = mayBeCached(parent, name, since) ? host.intent(caller, name.toBytes()) : Intent.USES;
         return intent == Intent.CREATES || intent == Intent.REPLACES;
+    }
+
+    /** Whether the kernel may still have a name that the cluster lacks. */
+    private boolean mayBeCached(Node parent, Octets name, long since) {
+        return parent.mayHaveLost(name)
+                || (takeover.isAfter(since) && cache.inherited().stream().anyMatch(node -> node.hasName(parent, name)));
     }
 
     private Entry find(Caller caller, Node parent, byte[] name, boolean retry, long since) {
@@ -176,7 +187,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             });
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.ESTALE) {
-                walks.expect(caller, List.of(), Refused.REQUEST, Evidence.NONE);
+                expectSecondWalk(caller);
             }
             throw failed;
         }

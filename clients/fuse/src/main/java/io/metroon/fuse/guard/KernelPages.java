@@ -68,10 +68,10 @@ public final class KernelPages extends Forwarding<Request> {
         files = new PagedFiles(nextFiles);
     }
 
-    /** Takes an open file of an earlier process. The kernel's size is not known. */
-    public void inherit(long handle, long node, int flags) {
+    /** Takes an open file of an earlier process. The kernel may still have the size that this has recorded. */
+    public void inherit(long handle, long node, int flags, long size) {
         files.add(node, FileHandles.opened(handle, flags, false), flags, 0);
-        shown(node, Long.MAX_VALUE);
+        shown(node, size);
     }
 
     private boolean outgrows(long node, long size) {

@@ -17,11 +17,11 @@ import java.util.Set;
  * An open file of the kernel, with its record. Thread-safe.
  *
  * <pre>
- * file = handle(8) node(8) flags(8) marks(8) lease(8) clusterHandle(8)
+ * file = handle(8) node(8) flags(8) marks(8) lease(8) clusterHandle(8) kernelSize(8)
  * lockOwner = handle(8) owner(8) flock(8)
  * </pre>
  *
- * <p>Version 0.2.0 recorded no {@code clusterHandle} and no owners.
+ * <p>Version 0.2.0 recorded nothing behind {@code lease}, and no owners.
  */
 final class Descriptor {
     /** A crash would lose bytes that were written through it, or leave a write's outcome unknown. */
@@ -49,10 +49,14 @@ final class Descriptor {
     private static final int MARKS_WORD = 3;
     static final int LEASE_WORD = 4;
     private static final int CLUSTER_HANDLE_WORD = 5;
+    private static final int KERNEL_SIZE_WORD = 6;
 
     final long handle;
     final long node;
     final int flags;
+
+    /** The size that the kernel had when an earlier process last updated the record; 0 if that is not known. */
+    final long inheritedSize;
 
     private final SharedState state;
     private int slot;
@@ -76,10 +80,11 @@ final class Descriptor {
         lease = record.getLong();
         recordsOwners = record.hasRemaining();
         clusterHandle = recordsOwners ? record.getLong() : 0;
+        inheritedSize = record.hasRemaining() ? record.getLong() : 0;
     }
 
     static Descriptor add(SharedState state, long handle, long node, int flags) {
-        ByteBuffer record = SharedState.record("", handle, node, flags, 0, 0, 0);
+        ByteBuffer record = SharedState.record("", handle, node, flags, 0, 0, 0, 0);
         return new Descriptor(state, state.add(SharedState.Kind.FILE, record), record.flip());
     }
 
@@ -176,17 +181,19 @@ final class Descriptor {
     }
 
     /** Records how the file stands now. */
-    synchronized void update(OpenFile file, WholeAppends appends) {
+    synchronized void update(OpenFile file, WholeAppends appends, long kernelSize) {
         if (has(BROKEN) || slot == 0) {
             return;
         }
         if (!recordsOwners) {
-            slot = state.replace(slot, SharedState.Kind.FILE, SharedState.record("", handle, node, flags, marks, 0, 0));
+            slot = state.replace(
+                    slot, SharedState.Kind.FILE, SharedState.record("", handle, node, flags, marks, 0, 0, 0));
             recordsOwners = true;
             lease = 0;
             clusterHandle = 0;
         }
         recordHandle(file.handle().orElse(NO_HANDLE));
+        state.set(slot, KERNEL_SIZE_WORD, kernelSize);
         boolean unstored = has(UNSTORED) && (writes > 0 || appends.hasUnstored(handle) || !file.isStored());
         mark((changes > 0 ? CHANGING : 0)
                 | (unstored ? marks & (UNSTORED | ANSWERED | WRITING) : 0)

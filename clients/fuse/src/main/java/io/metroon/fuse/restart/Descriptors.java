@@ -245,6 +245,14 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         return node;
     }
 
+    /** The same for a request of a path walk. A node that was not found gets ESTALE, upon which the kernel walks again. */
+    long ready(Caller caller, long node) {
+        if (nodes.isLost(ready(node))) {
+            guards.paths.expectSecondWalk(caller);
+        }
+        return node;
+    }
+
     /** The same for the files that are open under a name. */
     void readyAt(Node directory, Octets name) {
         for (long node : pending.keySet()) {
@@ -274,7 +282,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
             one.fail();
             return;
         }
-        guards.pages.inherit(one.handle, one.node, one.flags);
+        guards.pages.inherit(one.handle, one.node, one.flags, one.inheritedSize);
         guards.paths.inherit(one.handle, one.node, false);
         update(one);
     }
@@ -304,7 +312,8 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         handles.file(one.handle).ifPresent(file -> {
             Optional<Handle> before = one.clusterHandle();
             one.setOwners(handles.lockOwners(one.handle));
-            one.update(file, guards.appends);
+            Node node = nodes.cache().nodeIfKnown(one.node);
+            one.update(file, guards.appends, node == null ? 0 : node.inKernel.sizeMax());
             if (before.isEmpty()) {
                 one.clusterHandle().ifPresent(now -> recent.opened(now.id()));
             }
@@ -406,7 +415,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         if (empties) {
             damage.requireDiscardable(node);
         }
-        Opened opened = added(super.open(caller, ready(node), flags, clearsSetId), node, flags);
+        Opened opened = added(super.open(caller, ready(caller, node), flags, clearsSetId), node, flags);
         if (empties) {
             damage.forget(node);
         }
@@ -416,14 +425,14 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     @Override
     public Created create(Caller caller, NewName name, int flags) {
         damage.requireWritable();
-        ready(name.directory());
+        ready(caller, name.directory());
         return added(super.create(caller, name, flags), flags);
     }
 
     @Override
     public Created createNameless(Caller caller, NewName name, int flags) {
         damage.requireWritable();
-        ready(name.directory());
+        ready(caller, name.directory());
         return added(super.createNameless(caller, name, flags), flags);
     }
 

@@ -65,11 +65,16 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
         }
     }
 
+    /** After {@link #find}: whether that has failed. */
+    boolean isLost(long id) {
+        return cache.inherited(id) != null;
+    }
+
     /** By its record, or by the cache if that has found the node. */
     boolean hasName(long id, Node directory, Octets name) {
         Inherited recorded = cache.inherited(id);
         if (recorded != null) {
-            return recorded.names().contains(new Name(directory.id, name));
+            return recorded.hasName(directory, name);
         }
         Node child = cache.child(directory, name);
         return child != null && child.id == id;

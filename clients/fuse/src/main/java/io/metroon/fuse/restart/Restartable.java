@@ -142,17 +142,17 @@ public final class Restartable extends Forwarding<Caller> {
 
     @Override
     public Entry lookup(Caller caller, long directory, byte[] name) {
-        return super.lookup(caller, files.ready(directory), name);
+        return super.lookup(caller, files.ready(caller, directory), name);
     }
 
     @Override
     public Status status(Caller caller, long node) {
-        return super.status(caller, files.ready(node));
+        return super.status(caller, files.ready(caller, node));
     }
 
     @Override
     public Status statusForSize(Caller caller, long node) {
-        return super.statusForSize(caller, files.ready(node));
+        return super.statusForSize(caller, files.ready(caller, node));
     }
 
     @Override
@@ -163,7 +163,7 @@ public final class Restartable extends Forwarding<Caller> {
         } else {
             files.damage.requireWritable();
         }
-        Supplier<Status> change = () -> super.change(caller, files.ready(node), changes);
+        Supplier<Status> change = () -> super.change(caller, files.ready(caller, node), changes);
         Status changed = changes.handle() == 0
                 ? files.keepingReaders(nodes.cache().nodeIfKnown(node), change)
                 : files.changing(changes.handle(), change);
@@ -174,9 +174,9 @@ public final class Restartable extends Forwarding<Caller> {
     }
 
     /** Precedes a change of a node or of its entries. */
-    private long writable(long node) {
+    private long writable(Caller caller, long node) {
         files.damage.requireWritable();
-        return files.ready(node);
+        return files.ready(caller, node);
     }
 
     @Override
@@ -191,24 +191,24 @@ public final class Restartable extends Forwarding<Caller> {
 
     @Override
     public Entry make(Caller caller, NewName name, int device) {
-        writable(name.directory());
+        writable(caller, name.directory());
         return super.make(caller, name, device);
     }
 
     @Override
     public Entry symlink(Caller caller, long directory, byte[] name, byte[] target) {
-        return super.symlink(caller, writable(directory), name, target);
+        return super.symlink(caller, writable(caller, directory), name, target);
     }
 
     @Override
     public Entry link(Caller caller, long node, long directory, byte[] name) {
         files.damage.requireIntact(node);
-        return super.link(caller, files.ready(node), writable(directory), name);
+        return super.link(caller, files.ready(caller, node), writable(caller, directory), name);
     }
 
     @Override
     public void remove(Caller caller, long directory, byte[] name, boolean isDirectory) {
-        Node entry = readyChild(directory, name);
+        Node entry = readyChild(caller, directory, name);
         long node = entry == null ? 0 : entry.id;
         files.damage.requireDiscardable(node);
         files.keepingReaders(entry, returning(() -> super.remove(caller, directory, name, isDirectory)));
@@ -217,15 +217,15 @@ public final class Restartable extends Forwarding<Caller> {
 
     @Override
     public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
-        writable(directory);
+        writable(caller, directory);
         files.keepingReaders(
-                readyChild(toDirectory, toName),
+                readyChild(caller, toDirectory, toName),
                 returning(() -> super.rename(caller, directory, name, toDirectory, toName, flags)));
     }
 
     /** The entry that is about to lose a name. Its readers can be opened again only until then. */
-    private @Nullable Node readyChild(long directory, byte[] bytes) {
-        Node parent = nodes.cache().nodeIfKnown(files.ready(directory));
+    private @Nullable Node readyChild(Caller caller, long directory, byte[] bytes) {
+        Node parent = nodes.cache().nodeIfKnown(files.ready(caller, directory));
         if (parent == null) {
             return null;
         }
@@ -249,7 +249,7 @@ public final class Restartable extends Forwarding<Caller> {
         return new OfDirectories<>(super.directories()) {
             @Override
             public long open(Caller caller, long node, int flags) {
-                long handle = super.open(caller, files.ready(node), flags);
+                long handle = super.open(caller, files.ready(caller, node), flags);
                 if (node == ROOT) {
                     roots.add(handle);
                 }
@@ -285,22 +285,22 @@ public final class Restartable extends Forwarding<Caller> {
         return new Xattrs<>() {
             @Override
             public byte[] get(Caller caller, long node, byte[] name) {
-                return next.get(caller, files.ready(node), name);
+                return next.get(caller, files.ready(caller, node), name);
             }
 
             @Override
             public byte[] names(Caller caller, long node) {
-                return next.names(caller, files.ready(node));
+                return next.names(caller, files.ready(caller, node));
             }
 
             @Override
             public void set(Caller caller, long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
-                next.set(caller, writable(node), name, value, flags, clearsSetGroupId);
+                next.set(caller, writable(caller, node), name, value, flags, clearsSetGroupId);
             }
 
             @Override
             public void remove(Caller caller, long node, byte[] name) {
-                next.remove(caller, writable(node), name);
+                next.remove(caller, writable(caller, node), name);
             }
         };
     }
