@@ -219,7 +219,9 @@ final class Volume {
                 inodes.owners().servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
         KernelChecks checks = new KernelChecks(cache, plain.remote(), reasons, inodes.owners(), kernel, checksRights);
 
-        GracePeriods periods = new GracePeriods(invalidator::namesDroppedUntil);
+        // The names of an earlier process are older than all that the invalidator knows.
+        long began = host.clock().nanos();
+        GracePeriods periods = new GracePeriods(() -> isExpiring() ? began : invalidator.namesDroppedUntil());
         host.everyTick(threads, () -> {
             if (!isExpiring()) {
                 periods.tick();

@@ -270,6 +270,27 @@ class RestartTest {
     }
 
     @Test
+    void aSecondWalkOfAThreadWithoutAnId_doesNotVouchForAnInheritedName() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.writeFile(ROOT, "old", "moved");
+            CompletableFuture<Void> answered = new CompletableFuture<>();
+            here.restart(true, () -> {
+                rest.rename(MetroonPath.of("/old"), MetroonPath.of("/new"));
+                here.kernel.onDroppedName = answered::join;
+            });
+
+            try {
+                assertThat(here.kernel.readFile(Machine.unseen(ROOT), "new")).isEqualTo("moved");
+                here.kernel.writeFile(Machine.unseen(ROOT), "old", "created");
+            } finally {
+                answered.complete(null);
+            }
+
+            assertThat(rest.readString("/new")).isEqualTo("moved");
+        }
+    }
+
+    @Test
     void aCreateInAWorkingDirectoryThatHasMovedAfterARestart_succeeds() throws IOException {
         try (Machine here = mount(false)) {
             here.kernel.mkdir(ROOT, "d");
