@@ -219,16 +219,7 @@ final class Volume {
                 inodes.owners().servesManyUsers() || settings.flags().contains(MountPoint.Flag.ALLOW_OTHER);
         KernelChecks checks = new KernelChecks(cache, plain.remote(), reasons, inodes.owners(), kernel, checksRights);
 
-        // The names of an earlier process are older than all that the invalidator knows.
-        long began = host.clock().nanos();
-        GracePeriods periods = new GracePeriods(() -> isExpiring() ? began : invalidator.namesDroppedUntil());
-        host.everyTick(threads, () -> {
-            if (!isExpiring()) {
-                periods.tick();
-                cache.expireFormerNames(periods.walksUnsureSince());
-            }
-        });
-
+        GracePeriods periods = new GracePeriods(invalidator::namesDroppedUntil);
         WholeAppends appends = new WholeAppends(inner.files(), WriteCalls::length);
         KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
@@ -236,6 +227,11 @@ final class Volume {
         // The mounts of one process seldom all have many open files, so one may take more than its share.
         OpenLimit limit = new OpenLimit(Math.max(settings.heapBytes(), host.heapBytes() / 2), settings.failures());
         CurrentPaths paths = new CurrentPaths(pages, opens, inodes, checks, periods, reasons, identity, limit, host);
+        host.everyTick(threads, () -> {
+            if (!isExpiring()) {
+                paths.tick();
+            }
+        });
         Exports exports = new Exports(paths, inodes, plain.directories());
         if (!state.isAttached()) {
             return exports;

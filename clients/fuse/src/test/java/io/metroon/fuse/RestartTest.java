@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.EntryType;
 import io.metroon.client.Handle;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
@@ -20,6 +21,7 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
+import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
@@ -181,6 +183,35 @@ class RestartTest {
     }
 
     @Test
+    void aDirectoryThatIsClosedBetweenTwoProcesses_staysSoForTheNextThreadWithoutAnId() throws IOException {
+        try (Machine here = mount(false)) {
+            Caller unseen = Machine.unseen(NOBODY);
+            here.kernel.mkdir(ROOT, "d");
+            here.kernel.writeFile(ROOT, "d/f", "secret");
+            ModelKernel.Descriptor file = here.kernel.open(ROOT, "d/f", ModelKernel.O_RDONLY);
+            here.kernel.close(file);
+            between(here, () -> rest.setAttributes(MetroonPath.of("/d"), Attributes.NONE.mode(0700)));
+            assertThatThrownBy(() -> here.kernel.readFile(unseen, "d/f")).hasMessage("EACCES");
+
+            assertThatThrownBy(() -> here.operations().files().open(unseen, file.node(), ModelKernel.O_RDONLY, false))
+                    .hasMessage("ESTALE");
+        }
+    }
+
+    @Test
+    void aSocket_isMadeAtTheFirstTryAfterARestart() throws IOException {
+        try (Machine here = mount(false)) {
+            here.restart(false, () -> rest.setAttributes(MetroonPath.ROOT, Attributes.NONE.mode(0770)));
+
+            // The kernel may have let it in by a group that the mount can't see.
+            Operations.NewName socket = new Operations.NewName(Operations.ROOT, "s".getBytes(UTF_8), 0140777, 0);
+            here.operations().make(Machine.unseen(NOBODY), socket, 0);
+
+            assertThat(rest.stat("/s").type()).isEqualTo(EntryType.SOCKET);
+        }
+    }
+
+    @Test
     void aRemovalInAStickyDirectory_walksAgainAfterARestart() throws IOException {
         try (Machine here = mount(false)) {
             here.kernel.mkdir(ROOT, "tmp");
@@ -234,12 +265,16 @@ class RestartTest {
         }
     }
 
-    @Test
-    void aShortReadOfAFileThatNobodyHasCut_passes() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShortReadOfAFileThatNoOtherClientHasCut_passes(boolean crashes) throws IOException {
         try (Machine here = mount(false)) {
-            ModelKernel.Descriptor file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.kernel.writeFile(ROOT, "f", "a longer text");
+            here.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
+            ModelKernel.Descriptor file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_TRUNC);
             here.kernel.write(file, 0, "abc");
-            here.restart(false, () -> {});
+            here.operations().files().sync(file.handle());
+            here.restart(crashes, () -> {});
 
             // The kernel reads a partly written page only once.
             ByteBuffer page = ByteBuffer.allocate(4_096);
@@ -248,19 +283,23 @@ class RestartTest {
         }
     }
 
-    @Test
-    void aWaitingCreate_doesNotFollowADirectoryThatHasMovedBetweenTwoProcesses() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWaitingCreate_doesNotFollowADirectoryThatHasMovedBetweenTwoProcesses(boolean fileIsFound) throws IOException {
         try (Machine here = mount(false)) {
             here.kernel.mkdir(ROOT, "d");
             here.kernel.writeFile(ROOT, "d/f", "old");
             CompletableFuture<Void> answered = new CompletableFuture<>();
             here.restart(true, () -> {
-                rest.delete(MetroonPath.of("/d/f"));
+                rest.rename(MetroonPath.of("/d/f"), MetroonPath.of("/g"));
                 rest.rename(MetroonPath.of("/d"), MetroonPath.of("/e"));
                 here.kernel.onDroppedName = answered::join;
             });
 
             try {
+                if (fileIsFound) {
+                    here.kernel.stat(ROOT, "g");
+                }
                 // The kernel checks only the last name again, and ignores an ESTALE for it.
                 assertThatThrownBy(() -> here.kernel.mkdir(ROOT, "d/f")).hasMessage("ENOENT");
             } finally {
@@ -269,15 +308,23 @@ class RestartTest {
         }
     }
 
-    @Test
-    void aSecondWalkOfAThreadWithoutAnId_doesNotVouchForAnInheritedName() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSecondWalkOfAThreadWithoutAnId_doesNotVouchForAnOldName(boolean restarts) throws IOException {
         try (Machine here = mount(false)) {
             here.kernel.writeFile(ROOT, "old", "moved");
             CompletableFuture<Void> answered = new CompletableFuture<>();
-            here.restart(true, () -> {
-                rest.rename(MetroonPath.of("/old"), MetroonPath.of("/new"));
+            Runnable rename = () -> {
                 here.kernel.onDroppedName = answered::join;
-            });
+                rest.rename(MetroonPath.of("/old"), MetroonPath.of("/new"));
+            };
+            if (restarts) {
+                here.restart(true, rename);
+            } else {
+                here.catchUp();
+                rename.run();
+                here.catchUp();
+            }
 
             try {
                 assertThat(here.kernel.readFile(Machine.unseen(ROOT), "new")).isEqualTo("moved");

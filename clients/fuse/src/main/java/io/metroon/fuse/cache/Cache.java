@@ -76,7 +76,7 @@ public final class Cache {
         /** The same, unless this mount has written that version. */
         void contentUnlessOwn(Node node, Stat written);
 
-        void name(Link link, boolean gone);
+        void name(Node node, NodeRecords.Name name, boolean gone);
 
         /** Another client has moved a directory that the kernel knows. */
         void moved(Node directory);
@@ -501,9 +501,9 @@ public final class Cache {
         boolean current = isCurrent(node, ticket);
         Link old = directory.child(name);
         if (old != null && old.node != node) {
+            outdateName(old, false);
             noteTaken(old);
             table.records.keepFormer(old);
-            outdated.name(old, false);
         }
         if (!node.isLive()) {
             node.lookedUp = clock.now();
@@ -513,6 +513,11 @@ public final class Cache {
                 && node.isLive()
                 && !before.names().equals(List.of(new NodeRecords.Name(directory.id, name)))) {
             // No feed has watched the names by which the kernel knows it.
+            if (stat.isDirectory() || stat.nlink() == 1) {
+                before.names().stream()
+                        .filter(other -> !other.equals(NodeRecords.Name.of(link)))
+                        .forEach(other -> outdated.name(node, other, false));
+            }
             noteTaken(link);
             if (stat.isDirectory()) {
                 outdated.moved(node);
@@ -569,15 +574,16 @@ public final class Cache {
 
     /** Takes the answer that the path of one name of a node doesn't lead there. */
     public synchronized void misled(Link link) {
-        noteTaken(link);
         table.above(link.directory).forEach(this::distrust);
         distrust(link);
+        noteTaken(link);
     }
 
     private void noteTaken(Link link) {
         noteTaken(link, Long.MAX_VALUE);
     }
 
+    /** Comes after the name is queued for the kernel, or the time of the move would lie among the names that are dropped already. */
     private synchronized void noteTaken(Link link, long version) {
         if (link.node.lookups > 0) {
             link.node.movedVersion = version;
@@ -656,7 +662,11 @@ public final class Cache {
     private void distrust(Link link) {
         link.trusted = false;
         link.directory.complete = false;
-        outdated.name(link, false);
+        outdateName(link, false);
+    }
+
+    private void outdateName(Link link, boolean gone) {
+        outdated.name(link.node, NodeRecords.Name.of(link), gone);
     }
 
     /** For a directory about whose entries the feed has fallen silent. */
@@ -682,10 +692,10 @@ public final class Cache {
     }
 
     private void withdraw(Link link, Fate fate, long version) {
+        outdateName(link, fate == Fate.GONE);
         noteTaken(link, version);
         table.records.keepFormer(link);
         link.directory.complete = false;
-        outdated.name(link, fate == Fate.GONE);
         table.unlink(link, fate);
     }
 

@@ -47,7 +47,7 @@ public final class Invalidator implements Cache.Outdated {
     private final AtomicBoolean sweepWanted = new AtomicBoolean();
     private final AtomicBoolean evicting = new AtomicBoolean();
 
-    private record Name(Link link, boolean gone) {}
+    private record Name(Node node, NodeRecords.Name where, boolean gone) {}
 
     public Invalidator(
             KernelCache kernel,
@@ -68,8 +68,9 @@ public final class Invalidator implements Cache.Outdated {
         pages = new Lane<>((node, again) -> kernel.dropPages(node.id), node -> false);
         // The second time the name may be that of a new entry.
         names = new Lane<>(
-                (name, again) -> kernel.dropName(name.link.directory.id, name.link.name.toBytes(), name.gone && !again),
-                name -> cache.get().isInKernel(name.link.node));
+                (name, again) -> kernel.dropName(
+                        name.where.directory(), name.where.name().toBytes(), name.gone && !again),
+                name -> cache.get().isInKernel(name.node));
     }
 
     @Override
@@ -110,8 +111,8 @@ public final class Invalidator implements Cache.Outdated {
     }
 
     @Override
-    public void name(Link link, boolean gone) {
-        names.add(new Name(link, gone));
+    public void name(Node node, NodeRecords.Name name, boolean gone) {
+        names.add(new Name(node, name, gone));
     }
 
     /** The time up to which the kernel has been told of all outdated names. */
@@ -154,12 +155,12 @@ public final class Invalidator implements Cache.Outdated {
 
     private void sweep() {
         sweepWanted.set(false);
+        List<Node> nodes = cache.get().nodes();
+        nodes.forEach(node -> kernel.dropAttributes(node.id));
         // A lane that overflows loses these, and no link has them.
         cache.get()
                 .formerNames()
                 .forEach(name -> kernel.dropName(name.directory(), name.name().toBytes(), false));
-        List<Node> nodes = cache.get().nodes();
-        nodes.forEach(node -> kernel.dropAttributes(node.id));
         for (Node node : nodes) {
             // An open checks the pages of a file that is closed.
             if (node.opens > 0) {

@@ -47,7 +47,11 @@ public final class NodeRecords {
     private final Map<Node, List<Name>> formerNames = new HashMap<>();
     private final ByteBuffer scratch = ByteBuffer.allocate(RECORD_BYTES_MAX);
 
-    public record Name(long directory, Octets name) {}
+    public record Name(long directory, Octets name) {
+        static Name of(Link link) {
+            return new Name(link.directory.id, link.name);
+        }
+    }
 
     /** A node of an earlier process. It is {@code gone} if a search would not find it. */
     public record Inherited(
@@ -57,11 +61,7 @@ public final class NodeRecords {
             boolean gone,
             long inode,
             long contentVersion,
-            List<Name> names) {
-        public boolean hasName(Node directory, Octets name) {
-            return names.contains(new Name(directory.id, name));
-        }
-    }
+            List<Name> names) {}
 
     private record Past(Name name, long inode, long contentVersion) {}
 
@@ -117,7 +117,7 @@ public final class NodeRecords {
     /** Precedes the removal of a link that another client has taken. */
     void keepFormer(Link link) {
         if (link.node.lookups > 0) {
-            keepFormer(link.node, name(link));
+            keepFormer(link.node, Name.of(link));
         }
     }
 
@@ -130,14 +130,10 @@ public final class NodeRecords {
         }
     }
 
-    private static Name name(Link link) {
-        return new Name(link.directory.id, link.name);
-    }
-
     /** After a node has got a link, which may be a former name. */
     void linked(Link link) {
         List<Name> names = formerNames.isEmpty() ? null : formerNames.get(link.node);
-        if (names != null && names.remove(name(link)) && names.isEmpty()) {
+        if (names != null && names.remove(Name.of(link)) && names.isEmpty()) {
             formerNames.remove(link.node);
         }
     }

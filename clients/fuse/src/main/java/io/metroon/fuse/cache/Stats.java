@@ -111,6 +111,10 @@ public final class Stats {
         throw Errno.EINVAL.exception();
     }
 
+    public static boolean isSocket(int mode) {
+        return (mode & TYPE) == typeBits(EntryType.SOCKET);
+    }
+
     /** The kernel keeps 12 bits of the major number between the lower 8 and the upper 12 of the minor. */
     public static int kernelDevice(long device) {
         int minor = (int) device;

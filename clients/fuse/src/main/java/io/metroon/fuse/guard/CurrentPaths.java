@@ -6,6 +6,7 @@ import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Found;
 import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.NodeRecords.Name;
 import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.guard.SecondWalks.Evidence;
 import io.metroon.fuse.guard.SecondWalks.Refused;
@@ -36,11 +37,13 @@ import io.metroon.fuse.plain.Remote;
 import io.metroon.fuse.plain.Request;
 import java.nio.file.Files;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * Makes an open, a create and a removal resolve its path as it is now, with the rights as they are now.
@@ -74,6 +77,8 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     private final OpenNodes openFiles;
     private final OpenNodes openDirectories;
     private volatile Moment takeover = Moment.NEVER;
+    /** The names that the kernel had then, while a walk may still use them. */
+    private volatile Set<Name> inheritedNames = Set.of();
 
     public CurrentPaths(
             Operations<Request> next,
@@ -105,6 +110,19 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     /** Notes that the kernel has just dropped the attributes from an earlier process. Nobody knows by which rights it has checked until now. */
     public void takeOver() {
         takeover = cache.clock.now();
+        inheritedNames = cache.inherited().stream()
+                .flatMap(node -> node.names().stream())
+                .collect(Collectors.toSet());
+    }
+
+    /** Lets the {@link GracePeriods} go on, and forgets the names that no walk can use any more. */
+    public void tick() {
+        periods.tick();
+        long since = periods.walksUnsureSince();
+        cache.expireFormerNames(since);
+        if (!takeover.isAfter(since)) {
+            inheritedNames = Set.of();
+        }
     }
 
     /** Notes an ESTALE in the middle of a walk, or for a node that the cache doesn't have. */
@@ -136,14 +154,14 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             boolean maybeElsewhere = failed.errno() == Errno.ENOENT
                     && !walk.straight()
                     && hasMoved(parent, walk, since)
-                    && !isLeftToCreate(caller, parent, name, since);
+                    && !isLeftToCreate(caller, parent, name);
             if (!maybeElsewhere && failed.errno() != Errno.ESTALE) {
                 throw failed;
             }
             walks.expect(
                     caller,
                     List.of(new End(parent, name, true, 0)),
-                    mayBeCached(parent, name, since) ? Refused.REVALIDATION : Refused.LOOKUP,
+                    mayBeCached(parent, name) ? Refused.REVALIDATION : Refused.LOOKUP,
                     walk);
             throw Errno.ESTALE.exception();
         }
@@ -153,15 +171,14 @@ public final class CurrentPaths extends Translating<Caller, Request> {
      * The kernel ignores an ESTALE for a name that it still has, so the create behind the lookup must get one too. If the kernel no longer had
      * the name, that would be the second, and fail the program. So only the create gets it.
      */
-    private boolean isLeftToCreate(Caller caller, Node parent, Octets name, long since) {
-        Intent intent = mayBeCached(parent, name, since) ? host.intent(caller, name.toBytes()) : Intent.USES;
+    private boolean isLeftToCreate(Caller caller, Node parent, Octets name) {
+        Intent intent = mayBeCached(parent, name) ? host.intent(caller, name.toBytes()) : Intent.USES;
         return intent == Intent.CREATES || intent == Intent.REPLACES;
     }
 
     /** Whether the kernel may still have a name that the cluster lacks. */
-    private boolean mayBeCached(Node parent, Octets name, long since) {
-        return parent.mayHaveLost(name)
-                || (takeover.isAfter(since) && cache.inherited().stream().anyMatch(node -> node.hasName(parent, name)));
+    private boolean mayBeCached(Node parent, Octets name) {
+        return parent.mayHaveLost(name) || inheritedNames.contains(new Name(parent.id, name));
     }
 
     private Entry find(Caller caller, Node parent, byte[] name, boolean retry, long since) {
@@ -478,7 +495,12 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     }
 
     private <T> T creating(Caller caller, NewName name, BiFunction<Request, Evidence, T> create) {
-        List<End> ends = List.of(newName(name.directory(), name.name()));
+        List<End> ends = List.of(new End(
+                cache.node(name.directory()),
+                FileSystem.name(name.name()),
+                true,
+                WRITE_AND_SEARCH,
+                Stats.isSocket(name.mode())));
         return names.making(caller, name.directory(), () -> arriving(caller, ends, Need.CURRENT, create));
     }
 
@@ -562,8 +584,11 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     }
 
     private boolean mustWalkAgain(Caller caller, End end, Evidence walk, long since) {
+        // This is only a suspicion, which is not worth the failure of a bind.
+        if (takeover.isAfter(since) && !walk.repeats() && !end.binds() && checks.mayRefuse(caller, end)) {
+            return true;
+        }
         boolean checkedOutdated = (end.removed() != null && end.node().lostName.isAfter(since))
-                || (takeover.isAfter(since) && checks.mayRefuse(caller, end))
                 || (checks.concern(caller)
                         && cache.firstOnWay(
                                         end.node(),

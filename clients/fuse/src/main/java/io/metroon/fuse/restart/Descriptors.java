@@ -303,9 +303,21 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     <T> T keepingReaders(@Nullable Node file, Supplier<T> request) {
         T answer = request.get();
         if (file != null && file.opens > 0) {
-            open.values().stream().filter(one -> one.node == file.id).forEach(this::update);
+            updateAll(file);
         }
         return answer;
+    }
+
+    /** Follows a truncation through one descriptor. The others have recorded the old size. */
+    void resized(long node) {
+        Node file = nodes.cache().nodeIfKnown(node);
+        if (file != null && file.opens > 1) {
+            updateAll(file);
+        }
+    }
+
+    private void updateAll(Node file) {
+        open.values().stream().filter(one -> one.node == file.id).forEach(this::update);
     }
 
     private void update(Descriptor one) {
@@ -418,6 +430,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         Opened opened = added(super.open(caller, ready(caller, node), flags, clearsSetId), node, flags);
         if (empties) {
             damage.forget(node);
+            resized(node);
         }
         return opened;
     }

@@ -74,7 +74,7 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
     boolean hasName(long id, Node directory, Octets name) {
         Inherited recorded = cache.inherited(id);
         if (recorded != null) {
-            return recorded.hasName(directory, name);
+            return recorded.names().contains(new Name(directory.id, name));
         }
         Node child = cache.child(directory, name);
         return child != null && child.id == id;

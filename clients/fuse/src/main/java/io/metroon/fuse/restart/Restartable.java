@@ -167,6 +167,9 @@ public final class Restartable extends Forwarding<Caller> {
         Status changed = changes.handle() == 0
                 ? files.keepingReaders(nodes.cache().nodeIfKnown(node), change)
                 : files.changing(changes.handle(), change);
+        if (changes.handle() != 0 && changes.size() != null) {
+            files.resized(node);
+        }
         if (empties) {
             files.damage.forget(node);
         }

@@ -52,8 +52,8 @@ class CacheTest {
                 }
 
                 @Override
-                public void name(Node.Link link, boolean gone) {
-                    dropped.add("name " + link.name);
+                public void name(Node node, NodeRecords.Name name, boolean gone) {
+                    dropped.add("name " + name.name());
                 }
 
                 @Override
