@@ -66,15 +66,21 @@ record VersionLocks(Tree tree, long top) {
                 : add(lock, settings.lockMode(), RetentionLocks.lockByRule(tree, settings.lockMillis()));
     }
 
+    /** Whether a retention is before its own end. One that only the bound has ended must stay stored, since the bound may be set back. */
+    private boolean lasts(@Nullable RetentionLock retention) {
+        return retention != null
+                && retention.remainingMillis(tree.stampMillis(), tree.clockMillis(), RetentionLock.MILLIS_MAX) > 0;
+    }
+
     private VersionLock add(VersionLock lock, VersionLock.Mode mode, RetentionLock retention) {
-        boolean holds = RetentionLocks.holds(tree, lock.retention());
-        return holds && lock.mode() != mode
+        boolean lasts = lasts(lock.retention());
+        return lasts && lock.mode() != mode
                 ? new VersionLock(
                         lock.mode(),
                         lock.retention(),
                         lock.held(),
                         add(Objects.requireNonNullElse(lock.also(), VersionLock.NONE), mode, retention))
-                : new VersionLock(mode, retention.atLeast(holds ? lock.retention() : null), lock.held(), lock.also());
+                : new VersionLock(mode, retention.atLeast(lasts ? lock.retention() : null), lock.held(), lock.also());
     }
 
     /** Lets a default lock of the mode compliance count for its own time after it is weakened. Otherwise an intruder would end it first, and delete then. */
@@ -109,9 +115,7 @@ record VersionLocks(Tree tree, long top) {
         RetentionLock former = former();
         return withDefault(
                 settings,
-                former != null && RetentionLocks.holds(tree, former)
-                        ? add(info.lock(), VersionLock.Mode.COMPLIANCE, former)
-                        : info.lock());
+                former != null && lasts(former) ? add(info.lock(), VersionLock.Mode.COMPLIANCE, former) : info.lock());
     }
 
     /** When to look again at a lock that holds, by the log clock: at its end, or sooner, since the operator may lower the bound. */

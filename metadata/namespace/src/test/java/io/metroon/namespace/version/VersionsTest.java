@@ -27,6 +27,7 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Change;
+import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -34,6 +35,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectLock;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.model.object.ObjectVersion;
@@ -509,6 +511,35 @@ class VersionsTest {
                         root.purge("/v", false).removed(),
                         root.purge("/v", true).removed()))
                 .containsExactly(0L, 1L);
+    }
+
+    private static Command bound(long days) {
+        return new Command.Content(new ContentChange.BoundLocks(days * History.DAY));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"COMPLIANCE", "GOVERNANCE"})
+    void aLongLock_outlastsAnOverwriteUnderALowBound(VersionLock.Mode mode) {
+        tester.must(History.lock("/v", mode, History.DAY), content("/v/f", "a"));
+        ObjectLock own = new ObjectLock(VersionLock.Mode.COMPLIANCE, tester.stampMillis + 100 * History.DAY, null);
+        tester.must(new Command.OnObjects(new ObjectChange.Lock(new ObjectKey(path("/v/f"), 1, false), own, true)));
+        tester.must(bound(0), content("/v/f", "b"), bound(100));
+        tester.pass(99 * History.DAY);
+        assertThat(root.purge("/v", true).removed()).isZero();
+        tester.pass(2 * History.DAY);
+        assertThat(root.purge("/v", true).removed()).isOne();
+    }
+
+    @Test
+    void aLoweredDefaultLock_outlastsAnOverwriteUnderALowBound() {
+        tester.must(
+                content("/v/f", "a"),
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, 9 * History.DAY),
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, 0));
+        tester.must(bound(0), content("/v/f", "b"), bound(9));
+        assertThat(root.purge("/v", true).removed()).isZero();
+        tester.must(bound(0));
+        assertThat(root.purge("/v", true).removed()).isOne();
     }
 
     private void deleteById(String file, int rank) {
