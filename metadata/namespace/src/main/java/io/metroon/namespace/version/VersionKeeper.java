@@ -136,16 +136,16 @@ public final class VersionKeeper implements TreeObserver {
         }
     }
 
-    /** A top can be deleted once it has no file and no version of one. No directory above it can. */
+    /** A top can be deleted once it has no file and no version of one; with locks, nothing but directories. No directory above it can. */
     private void endTop(@Nullable FilePath path, long directory) {
         if (!versions.tops().hasAnyIn(directory)) {
             return;
         }
         Usage below = sums.below(directory);
         if (!store.isTop(directory)
-                || versions.totals(directory).usage().files() > 0
+                || preventsDeletion(directory, versions.totals(directory).usage())
                 || !versions.areWritten(directory)
-                || (below == null ? !tree.isEmpty(directory) : below.files() > 0)) {
+                || (below == null ? !tree.isEmpty(directory) : preventsDeletion(directory, below))) {
             throw RefusedException.at(
                     ErrorCode.EBUSY,
                     path,
@@ -154,6 +154,11 @@ public final class VersionKeeper implements TreeObserver {
         }
         history.flush();
         store.configure(directory, VersionSettings.OFF);
+    }
+
+    /** Old versions of special files count as symlinks. Directories are exempt even if locked: S3 can't remove their versions, and must delete buckets. */
+    private boolean preventsDeletion(long top, Usage usage) {
+        return usage.files() > 0 || (store.settings(top).lockable() && usage.symlinks() > 0);
     }
 
     @Override

@@ -320,7 +320,7 @@ public final class VersionStore {
         return after;
     }
 
-    /** Removes an old version for good, unless it is locked. A top with locks is off only if it was deleted, and had no version of a file. */
+    /** Removes an old version for good, unless it is locked. A top with locks is off only if it was deleted, and had only versions of directories. */
     public void remove(FilePath path, OldVersion version, boolean overrides) {
         if (isTop(version.top())) {
             new VersionLocks(tree, version.top())

@@ -542,6 +542,25 @@ class VersionsTest {
         assertThat(root.purge("/v", true).removed()).isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"current link", "old link", "old pipe"})
+    void aLockedLinkOrPipe_keepsItsVersionedDirectory(String kind) {
+        tester.must(
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, History.DAY),
+                directory("/v/d"),
+                kind.endsWith("link")
+                        ? Tester.link("/v/e", "target")
+                        : Tester.create("/v/e", EntryType.FIFO, Attributes.NONE));
+        if (kind.startsWith("current")) {
+            assertThat(tester.refused(deleteAll("/v")).code()).isEqualTo(ErrorCode.EBUSY);
+        }
+        tester.must(delete("/v/e"));
+        assertThat(tester.refused(deleteAll("/v")).code()).isEqualTo(ErrorCode.EBUSY);
+        tester.pass(History.DAY);
+        assertThat(root.purge("/v", false).removed()).isOne();
+        tester.must(delete("/v/d"), delete("/v"));
+    }
+
     private void deleteById(String file, int rank) {
         ObjectKey key = new ObjectKey(path(file), 1, false)
                 .at(root.list(file).get(rank).info().id());
