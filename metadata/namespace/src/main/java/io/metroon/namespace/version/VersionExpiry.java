@@ -55,7 +55,7 @@ public record VersionExpiry(Tree tree, VersionStore store) {
                 store.expire(version);
                 left -= READS_PER_REMOVAL;
             } else {
-                long due = store.dueMillis(version);
+                long due = store.visitMillis(version);
                 next = due > tree.clockMillis() ? Math.min(next, due) : next;
                 newer += version.isMarker() ? 0 : 1;
                 visited++;

@@ -16,6 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides what the locks of versions allow. Apply thread only. */
 record VersionLocks(Tree tree, long top) {
+    private static final long RECHECK_MILLIS = TimeUnit.DAYS.toMillis(1);
+
     /** A bound of 0 ends legal holds too, so that the operator's way out needs no S3. */
     private boolean isHeld(VersionLock lock) {
         return lock.held() && RetentionLocks.boundMillis(tree.rows()) > 0;
@@ -118,6 +120,14 @@ record VersionLocks(Tree tree, long top) {
                 former != null && lasts(former) ? add(info.lock(), VersionLock.Mode.COMPLIANCE, former) : info.lock());
     }
 
+    /** When to look again at a lock that doesn't hold: daily while a higher bound would bring it back. So a new bound need not visit every top. */
+    long revivalCheckMillis(VersionLock lock) {
+        if (lock.held() || lasts(lock.retention())) {
+            return tree.clockMillis() + RECHECK_MILLIS;
+        }
+        return lock.also() == null ? Sweep.NEVER : revivalCheckMillis(lock.also());
+    }
+
     /** When to look again at a lock that holds, by the log clock: at its end, or sooner, since the operator may lower the bound. */
     long recheckMillis(VersionLock lock) {
         if (lock.also() != null && holds(lock.also())) {
@@ -128,6 +138,6 @@ record VersionLocks(Tree tree, long top) {
                 ? Long.MAX_VALUE
                 : retention.remainingMillis(
                         tree.stampMillis(), tree.clockMillis(), RetentionLocks.boundMillis(tree.rows()));
-        return tree.clockMillis() + Math.min(left, TimeUnit.DAYS.toMillis(1));
+        return tree.clockMillis() + Math.min(left, RECHECK_MILLIS);
     }
 }

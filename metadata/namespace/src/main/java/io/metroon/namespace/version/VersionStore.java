@@ -259,7 +259,17 @@ public final class VersionStore {
 
     private void requestSweep(OldVersion version) {
         Sweep.request(
-                rows, version.top(), settings(version.top()).keepCount() > 0 ? tree.clockMillis() : dueMillis(version));
+                rows,
+                version.top(),
+                settings(version.top()).keepCount() > 0 ? tree.clockMillis() : visitMillis(version));
+    }
+
+    /** When a sweep has to visit a version: when it is due, or sooner if its lock may hold again. */
+    long visitMillis(OldVersion version) {
+        return Math.min(
+                dueMillis(version),
+                new VersionLocks(tree, version.top())
+                        .revivalCheckMillis(version.info().lock()));
     }
 
     /** When housekeeping has to look at a version because of its age or its lock. */

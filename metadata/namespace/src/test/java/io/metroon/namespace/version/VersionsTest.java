@@ -561,6 +561,23 @@ class VersionsTest {
         tester.must(delete("/v/d"), delete("/v"));
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aVersion_countsAsLockedAgain_aDayAfterTheBoundIsSetBack(boolean keptUnderTheLowBound) {
+        tester.must(History.lock("/v", VersionLock.Mode.COMPLIANCE, 9 * History.DAY), content("/v/f", "old"));
+        tester.pass(2_000);
+        if (keptUnderTheLowBound) {
+            tester.must(bound(0), content("/v/f", "new"));
+        } else {
+            tester.must(content("/v/f", "new"), bound(0));
+        }
+        tester.pass(2 * History.DAY);
+        assertThat(root.status("/").totals().lockedBytes()).isZero();
+        tester.must(bound(9));
+        tester.pass(History.DAY);
+        assertThat(root.status("/").totals().lockedBytes()).isEqualTo(3);
+    }
+
     private void deleteById(String file, int rank) {
         ObjectKey key = new ObjectKey(path(file), 1, false)
                 .at(root.list(file).get(rank).info().id());
