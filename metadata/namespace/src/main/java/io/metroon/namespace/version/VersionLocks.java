@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
 record VersionLocks(Tree tree, long top) {
     private static final long RECHECK_MILLIS = TimeUnit.DAYS.toMillis(1);
 
+    /** Bounds the chain of {@link VersionLock#also}. Further retentions of one mode are merged, which never shortens one. */
+    private static final int APART_MAX = 2;
+
     /** A bound of 0 ends legal holds too, so that the operator's way out needs no S3. */
     private boolean isHeld(VersionLock lock) {
         return lock.held() && RetentionLocks.boundMillis(tree.rows()) > 0;
@@ -75,14 +78,26 @@ record VersionLocks(Tree tree, long top) {
     }
 
     private VersionLock add(VersionLock lock, VersionLock.Mode mode, RetentionLock retention) {
-        boolean lasts = lasts(lock.retention());
-        return lasts && lock.mode() != mode
+        return add(lock, mode, retention, APART_MAX);
+    }
+
+    private VersionLock add(VersionLock lock, VersionLock.Mode mode, RetentionLock retention, int apartMax) {
+        RetentionLock old = lasts(lock.retention()) ? lock.retention() : null;
+        return old != null && (lock.mode() != mode || (apartMax > 0 && mergingRenews(old, retention)))
                 ? new VersionLock(
                         lock.mode(),
-                        lock.retention(),
+                        old,
                         lock.held(),
-                        add(Objects.requireNonNullElse(lock.also(), VersionLock.NONE), mode, retention))
-                : new VersionLock(mode, retention.atLeast(lasts ? lock.retention() : null), lock.held(), lock.also());
+                        add(Objects.requireNonNullElse(lock.also(), VersionLock.NONE), mode, retention, apartMax - 1))
+                : new VersionLock(mode, retention.atLeast(old), lock.held(), lock.also());
+    }
+
+    /** Whether the far end of a retention that the bound has ended would meet the later start of the other, from which the bound counts anew. */
+    private boolean mergingRenews(RetentionLock one, RetentionLock other) {
+        RetentionLock merged = one.atLeast(other);
+        return !merged.equals(one)
+                && !merged.equals(other)
+                && !(RetentionLocks.holds(tree, one) && RetentionLocks.holds(tree, other));
     }
 
     /** Lets a default lock of the mode compliance count for its own time after it is weakened. Otherwise an intruder would end it first, and delete then. */

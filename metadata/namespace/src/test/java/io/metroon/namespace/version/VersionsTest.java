@@ -543,6 +543,22 @@ class VersionsTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLockThatTheBoundHasEnded_isNotRenewedByTheDefault(boolean isRaised) {
+        tester.must(
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, 100 * History.DAY),
+                content("/v/before", "a"),
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, History.DAY),
+                bound(5));
+        tester.pass(6 * History.DAY);
+        tester.must(content("/v/after", "a"), content("/v/before", "b"), content("/v/after", "b"));
+        assertThat(root.purge("/v", true).removed()).isZero();
+        tester.pass(2 * History.DAY);
+        tester.must(bound(isRaised ? 100 : 5));
+        assertThat(root.purge("/v", true).removed()).isEqualTo(isRaised ? 0 : 2);
+    }
+
+    @ParameterizedTest
     @ValueSource(strings = {"current link", "old link", "old pipe"})
     void aLockedLinkOrPipe_keepsItsVersionedDirectory(String kind) {
         tester.must(

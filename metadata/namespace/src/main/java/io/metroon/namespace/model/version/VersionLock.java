@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param retention absent if there is none; the mode then means nothing
  * @param held whether it has a legal hold, which lasts until it is lifted
- * @param also a default lock that was added while one of the other mode held. No request changes it
+ * @param also a default lock that could not be merged with this one, as of the other mode. No request changes it
  */
 public record VersionLock(
         Mode mode,
