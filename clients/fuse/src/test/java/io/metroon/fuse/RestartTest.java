@@ -37,6 +37,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -198,6 +199,33 @@ class RestartTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatIsReplacedBetweenTwoProcesses_isOpenedByTheSecondWalk(boolean hasId) throws IOException {
+        try (Machine here = mount(false)) {
+            // The kernel lets it in by a group that the mount can't see.
+            Caller member = hasId ? NOBODY : Machine.unseen(NOBODY);
+            here.kernel.writeFile(ROOT, "f", "old");
+            long old = here.operations()
+                    .lookup(ROOT, Operations.ROOT, "f".getBytes(UTF_8))
+                    .node();
+            here.restart(true, () -> {
+                rest.delete(MetroonPath.of("/f"));
+                rest.putContent("/f", "new");
+                rest.setAttributes(MetroonPath.of("/f"), Attributes.NONE.mode(0640));
+            });
+            assertThatThrownBy(() -> here.operations().files().open(member, old, ModelKernel.O_RDONLY, false))
+                    .hasMessage("ESTALE");
+
+            long found = here.operations()
+                    .lookup(member, Operations.ROOT, "f".getBytes(UTF_8))
+                    .node();
+
+            assertThat(here.operations().files().open(member, found, ModelKernel.O_RDONLY, false))
+                    .isNotNull();
+        }
+    }
+
     @Test
     void aSocket_isMadeAtTheFirstTryAfterARestart() throws IOException {
         try (Machine here = mount(false)) {
@@ -334,6 +362,36 @@ class RestartTest {
             }
 
             assertThat(rest.readString("/new")).isEqualTo("moved");
+        }
+    }
+
+    @Test
+    void eachSecondWalkOfThreadsWithoutAnId_opensAMovedFileOnce() throws IOException {
+        try (Machine here = mount(false)) {
+            Caller unseen = Machine.unseen(ROOT);
+            here.kernel.writeFile(ROOT, "old", "moved");
+            here.catchUp();
+            CompletableFuture<Void> answered = new CompletableFuture<>();
+            here.kernel.onDroppedName = answered::join;
+            try {
+                rest.rename(MetroonPath.of("/old"), MetroonPath.of("/new"));
+                here.catchUp();
+                LongSupplier lookup = () -> here.operations()
+                        .lookup(unseen, Operations.ROOT, "new".getBytes(UTF_8))
+                        .node();
+                long file = lookup.getAsLong();
+                Runnable open = () -> here.operations().files().open(unseen, file, ModelKernel.O_RDONLY, false);
+                assertThatThrownBy(open::run).hasMessage("ESTALE");
+                assertThatThrownBy(open::run).hasMessage("ESTALE");
+                assertThat(List.of(lookup.getAsLong(), lookup.getAsLong())).containsOnly(file);
+
+                open.run();
+                open.run();
+
+                assertThatThrownBy(open::run).hasMessage("ESTALE");
+            } finally {
+                answered.complete(null);
+            }
         }
     }
 

@@ -585,7 +585,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     private boolean mustWalkAgain(Caller caller, End end, Evidence walk, long since) {
         // This is only a suspicion, which is not worth the failure of a bind.
-        if (takeover.isAfter(since) && !walk.repeats() && !end.binds() && checks.mayRefuse(caller, end)) {
+        if (takeover.isAfter(since) && !walk.renewed() && !end.binds() && checks.mayRefuse(caller, end)) {
             return true;
         }
         boolean checkedOutdated = (end.removed() != null && end.node().lostName.isAfter(since))

@@ -59,10 +59,12 @@ final class SecondWalks {
      *
      * @param maybeSecond whether its caller has got an ESTALE lately
      * @param repeats whether it ends where that request ended
+     * @param renewed whether the kernel has checked the rights on its way since such an ESTALE
      * @param straight whether it is sure to be that request again, unless the kernel has learned of other rights or entries
      */
-    record Evidence(boolean maybeSecond, boolean repeats, boolean straight, Predicate<Node> coversMove) {
-        static final Evidence NONE = new Evidence(false, false, false, node -> false);
+    record Evidence(
+            boolean maybeSecond, boolean repeats, boolean renewed, boolean straight, Predicate<Node> coversMove) {
+        static final Evidence NONE = new Evidence(false, false, false, false, node -> false);
     }
 
     private static final class Walk {
@@ -119,7 +121,7 @@ final class SecondWalks {
     /** For a lookup. It needs less proof than a change, since it only passes on that a name is missing. */
     synchronized Evidence before(Caller caller, Node directory, Octets name) {
         List<Walk> walks = of(caller);
-        return evidence(walks, walk -> walk.refused == Refused.REQUEST || walk.endsAt(directory, name));
+        return evidence(walks, walk -> walk.refused == Refused.REQUEST || walk.endsAt(directory, name), List.of());
     }
 
     /** Takes the result of a lookup; null if it has failed. */
@@ -148,26 +150,33 @@ final class SecondWalks {
     /** For the request at the end of a walk. */
     synchronized Evidence arrived(Caller caller, List<End> ends) {
         List<Walk> walks = of(caller);
-        Evidence evidence = evidence(walks, walk -> ends.stream().anyMatch(walk::isRepeatedBy));
-        for (Walk walk : walks) {
-            if (caller.pid() != 0) {
-                expected.remove(walk);
-            } else {
-                // The walk may be another thread's and still on its way. But a file keeps its old name in the kernel
-                // until that is dropped.
-                walk.straight = false;
-                for (End end : ends) {
-                    if (!end.node().stat.isDirectory() && end.node().moved.isAfter(periods.namesDroppedUntil())) {
-                        walk.endLookedUp &= !walk.endsAt(end.node(), null);
-                        walk.lookups.removeIf(proof -> proof.node == end.node());
-                    }
-                }
+        Evidence evidence = evidence(walks, walk -> ends.stream().anyMatch(walk::isRepeatedBy), ends);
+        if (caller.pid() != 0) {
+            walks.forEach(expected::remove);
+            return evidence;
+        }
+        // The walks may be those of other threads, and still on their way.
+        walks.forEach(walk -> walk.straight = false);
+        for (End end : ends) {
+            if (!end.node().stat.isDirectory() && end.node().moved.isAfter(periods.namesDroppedUntil())) {
+                spend(walks, end.node());
             }
         }
         return evidence;
     }
 
-    private static Evidence evidence(List<Walk> walks, Predicate<Walk> repeated) {
+    /** A file keeps its old name in the kernel until that is dropped. Until then, each ESTALE for the file lets only one request pass. */
+    @GuardedBy("this") private void spend(List<Walk> walks, Node file) {
+        walks.stream()
+                .filter(walk -> walk.endsAt(file, null) && walk.endLookedUp)
+                .findFirst()
+                .ifPresent(expected::remove);
+        walks.stream()
+                .filter(walk -> !walk.endsAt(file, null))
+                .forEach(walk -> walk.lookups.removeIf(proof -> proof.node == file));
+    }
+
+    private static Evidence evidence(List<Walk> walks, Predicate<Walk> repeated, List<End> ends) {
         if (walks.isEmpty()) {
             return Evidence.NONE;
         }
@@ -179,6 +188,9 @@ final class SecondWalks {
         return new Evidence(
                 true,
                 !same.isEmpty(),
+                !same.isEmpty()
+                        || walks.get(0).caller.pid() != 0
+                        || ends.stream().allMatch(end -> proofs.stream().anyMatch(proof -> proof.node == end.node())),
                 same.stream().anyMatch(walk -> walk.straight),
                 node -> proofs.stream().anyMatch(proof -> proof.covers(node)));
     }
