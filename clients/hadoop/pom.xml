@@ -58,6 +58,11 @@
     </dependency>
     <dependency>
       <groupId>io.metroon</groupId>
+      <artifactId>metroon-embedded</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.metroon</groupId>
       <artifactId>metroon-testing</artifactId>
       <scope>test</scope>
     </dependency>

@@ -25,6 +25,7 @@ import org.apache.hadoop.fs.statistics.IOStatisticsSource;
 import org.apache.hadoop.fs.statistics.StreamStatisticNames;
 import org.apache.hadoop.fs.statistics.impl.IOStatisticsBinding;
 import org.apache.hadoop.util.Progressable;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes at the end of a file, as its sole writer. {@link #hflush} and {@link #hsync} both return when a majority has the bytes on disk,
@@ -47,6 +48,9 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
     private long offset;
 
     private long passedNanos = System.nanoTime();
+    /** Why a write has thrown. Later bytes would take the place of those that it left out. */
+    private @Nullable MetroonException torn;
+
     private volatile boolean closed;
 
     MetroonOutputStream(
@@ -65,28 +69,42 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
 
     @Override
     public synchronized void write(int b) throws IOException {
-        requireOpen();
-        if (!buffer.hasRemaining()) {
-            drain();
+        requireWritable();
+        try {
+            if (!buffer.hasRemaining()) {
+                drain();
+            }
+            buffer.put((byte) b);
+        } catch (MetroonException failed) {
+            throw tear(failed);
         }
-        buffer.put((byte) b);
     }
 
     @Override
     public synchronized void write(byte[] bytes, int from, int length) throws IOException {
         Objects.checkFromIndexSize(from, length, bytes.length);
-        requireOpen();
-        if (length > buffer.remaining()) {
-            drain();
-        }
-        if (length > buffer.remaining()) {
-            pass(ByteBuffer.wrap(bytes, from, length));
-        } else {
-            buffer.put(bytes, from, length);
+        requireWritable();
+        try {
+            if (length > buffer.remaining()) {
+                drain();
+            }
+            if (length > buffer.remaining()) {
+                pass(ByteBuffer.wrap(bytes, from, length));
+            } else {
+                buffer.put(bytes, from, length);
+            }
+        } catch (MetroonException failed) {
+            throw tear(failed);
         }
     }
 
-    private void drain() throws IOException {
+    private IOException tear(MetroonException failed) {
+        torn = failed;
+        return Failures.of(failed);
+    }
+
+    /** Keeps the bytes that it could not pass on, so a flush that fails here can be repeated. */
+    private void drain() {
         try {
             if (buffer.flip().hasRemaining()) {
                 pass(buffer);
@@ -96,14 +114,12 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
         }
     }
 
-    private void pass(ByteBuffer bytes) throws IOException {
+    private void pass(ByteBuffer bytes) {
         int before = bytes.remaining();
         try {
             file.write(offset, bytes);
             passedNanos = System.nanoTime();
             progress.progress();
-        } catch (MetroonException failed) {
-            throw Failures.of(failed);
         } finally {
             offset += before - bytes.remaining();
         }
@@ -112,8 +128,12 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
     /** As in HDFS, this promises nothing. The bytes are sent within a second. */
     @Override
     public synchronized void flush() throws IOException {
-        if (!closed) {
-            drain();
+        try {
+            if (!closed) {
+                drain();
+            }
+        } catch (MetroonException failed) {
+            throw Failures.of(failed);
         }
     }
 
@@ -125,8 +145,8 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
     @Override
     public void hsync() throws IOException {
         synchronized (this) {
-            requireOpen();
-            drain();
+            requireWritable();
+            flush();
         }
         shared.change(() -> {
             file.flush();
@@ -143,6 +163,9 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
         try {
             Stat stored = shared.change(() -> {
                 try (file) {
+                    if (torn != null) {
+                        throw torn.copy();
+                    }
                     drain();
                     if (System.nanoTime() - passedNanos > RECENT_NANOS) {
                         touch();
@@ -173,9 +196,12 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
         }
     }
 
-    private void requireOpen() throws ClosedChannelException {
+    private void requireWritable() throws IOException {
         if (closed) {
             throw new ClosedChannelException();
+        }
+        if (torn != null) {
+            throw Failures.of(torn.copy());
         }
     }
 

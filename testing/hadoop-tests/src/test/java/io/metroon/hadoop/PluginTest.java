@@ -236,7 +236,11 @@ class PluginTest {
                 .isInstanceOf(DSQuotaExceededException.class);
 
         fs.setQuota(file.getParent(), Long.MAX_VALUE, 2L * bytes);
-        out.writeBytes("behind the gap");
+        assertThatThrownBy(() -> {
+                    out.writeBytes("behind the gap");
+                    out.hsync();
+                })
+                .isInstanceOf(DSQuotaExceededException.class);
         assertThatThrownBy(out::close).isInstanceOf(DSQuotaExceededException.class);
         assertThat(Trees.read(fs, file)).isEqualTo("kept");
         fs.append(file).close();
