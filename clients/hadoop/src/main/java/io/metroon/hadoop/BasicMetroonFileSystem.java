@@ -287,7 +287,7 @@ public sealed class BasicMetroonFileSystem extends FileSystem permits MetroonFil
     @Override
     public FSDataInputStream open(Path path, int bufferSize) throws IOException {
         MetroonPath file = toRead(path);
-        return reading(shared.read(() -> Failures.ofExisting(file, () -> new ReadableFile(shared.files, file))));
+        return reading(shared.read(() -> Failures.ofExisting(file, () -> ReadableFile.open(shared.files, file))));
     }
 
     @Override

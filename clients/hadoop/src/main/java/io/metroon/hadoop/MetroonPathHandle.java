@@ -45,7 +45,7 @@ record MetroonPathHandle(String path, long inode, long contentVersion) implement
     ReadableFile open(OpenFiles files) throws IOException {
         ReadableFile file;
         try {
-            file = new ReadableFile(files, MetroonPath.of(path).ofInode(inode));
+            file = ReadableFile.open(files, MetroonPath.of(path).ofInode(inode));
         } catch (RefusedException refused) {
             if (refused.is(ErrorCode.ESTALE) || refused.is(ErrorCode.EINVAL)) {
                 throw new InvalidPathHandleException(path + " was moved, replaced or deleted", refused);

@@ -23,6 +23,8 @@ final class ReadableFile implements Closeable {
     /** What an open brings along. */
     private static final int SMALL_BYTES_MAX = 64 << 10;
 
+    private static final int REPLACEMENTS_MAX = 8;
+
     final Stat stat;
 
     private final OpenFiles files;
@@ -31,23 +33,45 @@ final class ReadableFile implements Closeable {
     private OpenFile file;
     private boolean closed;
 
-    ReadableFile(OpenFiles files, MetroonPath path) {
+    private ReadableFile(OpenFiles files, MetroonPath path, OpenFile file) {
         this.files = files;
         this.path = path;
-        file = files.open(path, OpenOptions.READ);
+        this.file = file;
         stat = file.stat();
         whole = stat.size() <= SMALL_BYTES_MAX ? ByteBuffer.allocate((int) stat.size()) : null;
-        try {
-            if (whole == null) {
-                files.keep(stat.inode());
-            } else {
-                int unused = file.read(0, whole);
-                whole.flip();
-                file.close();
-            }
-        } catch (MetroonException failed) {
+        if (whole != null) {
+            int unused = file.read(0, whole);
+            whole.flip();
             file.close();
-            throw failed;
+        } else if (!path.isInSnapshot()) {
+            hold(file);
+        }
+    }
+
+    /** Starts again if the file loses its name before it has a handle. */
+    static ReadableFile open(OpenFiles files, MetroonPath path) {
+        for (int replaced = 0; ; replaced++) {
+            OpenFile file = files.open(path, OpenOptions.READ);
+            try {
+                return new ReadableFile(files, path, file);
+            } catch (MetroonException failed) {
+                file.close();
+                boolean stale = failed instanceof RefusedException refused && refused.is(ErrorCode.ESTALE);
+                if (!stale || replaced == REPLACEMENTS_MAX) {
+                    throw failed;
+                }
+            }
+        }
+    }
+
+    private static void hold(OpenFile file) {
+        try {
+            file.awaitHandle();
+        } catch (RefusedException refused) {
+            // After any other refusal it can still be read by its path.
+            if (refused.is(ErrorCode.ESTALE)) {
+                throw refused;
+            }
         }
     }
 

@@ -1,0 +1,71 @@
+package io.metroon.hadoop;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.MetroonClient;
+import io.metroon.client.MetroonPath;
+import io.metroon.client.RefusedException;
+import io.metroon.client.RenameMode;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.files.OpenFiles;
+import io.metroon.testing.Relay;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+class ReadableFileTest {
+    private static final MetroonPath FILE = MetroonPath.of("/f");
+    private static final MetroonPath OTHER = MetroonPath.of("/other");
+    private static final int BYTES = 100_000;
+
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient direct = node.client().blocking();
+    private final Relay relay = new Relay(node.url());
+    private final MetroonClient client =
+            MetroonClient.builder().endpoints(relay.url()).discovery(false).build();
+    private final OpenFiles files = OpenFiles.over(client, OpenFiles.Settings.of("test"));
+
+    @AfterEach
+    void stop() throws IOException {
+        files.close();
+        client.close();
+        relay.close();
+        node.close();
+    }
+
+    /** Renames when the open has seen the file, and has no handle yet. */
+    private ReadableFile openAroundRename(MetroonPath from, MetroonPath to) {
+        direct.putContent(FILE, new byte[BYTES]);
+        relay.holdChanges();
+        CompletableFuture<ReadableFile> opened = CompletableFuture.supplyAsync(() -> ReadableFile.open(files, FILE));
+        await().atMost(Duration.ofMinutes(1)).until(relay::holds);
+        direct.rename(from, to, RenameMode.REPLACE);
+        relay.release();
+        return opened.join();
+    }
+
+    @Test
+    void anOpenThatAReplacementOvertakes_readsTheNewFile_alsoAfterItsDelete() throws IOException {
+        direct.putContent(OTHER, new byte[2 * BYTES]);
+        try (ReadableFile file = openAroundRename(OTHER, FILE)) {
+            direct.delete(FILE, false);
+
+            assertThat(file.read(0, ByteBuffer.allocate(3 * BYTES))).isEqualTo(2 * BYTES);
+        }
+    }
+
+    @Test
+    void anOpenThatAMoveOvertakes_findsNoFile() {
+        assertThatThrownBy(() -> openAroundRename(FILE, OTHER))
+                .cause()
+                .isInstanceOfSatisfying(
+                        RefusedException.class,
+                        refused -> assertThat(refused.isNotFound()).isTrue());
+    }
+}
