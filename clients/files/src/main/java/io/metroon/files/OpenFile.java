@@ -620,6 +620,27 @@ public final class OpenFile implements AutoCloseable {
         unlock(who, everything(who));
     }
 
+    /**
+     * Releases all locks of one kind that an owner may hold on the file, without waiting, and repeats that until the cluster answers. It is
+     * for a request whose outcome is unknown. The owner must not ask for another lock.
+     */
+    public void abandonLocks(long owner, boolean flock) {
+        FileLocks.Owner who = new FileLocks.Owner(owner, flock);
+        synchronized (calls.monitor) {
+            // The owner stays noted, so that a close unlocks again: its request may still be on its way.
+            OpenFile through = file.locks.openOf(who);
+            if (through == null) {
+                return;
+            }
+            Operation unlock = Objects.requireNonNull(through.handle).lock(everything(who));
+            CompletableFuture<?> unused = file.queue.barrier(List.of(unlock)).thenAccept(outcomes -> {
+                if (files.leases.mustRepeat(outcomes.get(0))) {
+                    files.repeatSoon(() -> abandonLocks(owner, flock));
+                }
+            });
+        }
+    }
+
     private static RangeLock everything(FileLocks.Owner owner) {
         return new RangeLock(owner.id(), owner.flock(), RangeLock.Type.NONE, 0, RangeLock.TO_THE_END, 0);
     }

@@ -120,6 +120,28 @@ class OpenFilesTest {
         return new RangeLock(owner, false, type, 0, 9, 1);
     }
 
+    @Test
+    void abandonedLocks_areReleasedAfterAnOutage_whileTheFileStaysOpen() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)));
+                OpenFile rival = others.open(A, CREATE);
+                OpenFile file = impatient.open(A, CREATE)) {
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.losesRequests = true;
+
+            file.abandonLocks(1, false);
+
+            // It waits behind the unlock, so that has failed too.
+            assertThatThrownBy(() -> file.tryLock(lock(3, RangeLock.Type.SHARED)))
+                    .isInstanceOf(MetroonException.class);
+            relay.losesRequests = false;
+            assertThat(rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isFalse();
+            eventually(() -> {
+                impatient.tick();
+                return rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE));
+            });
+        }
+    }
+
     /** The plugins for Hadoop and NIO pass a program's small reads on, each stream through an open of its own. */
     @Tag("full")
     @ParameterizedTest

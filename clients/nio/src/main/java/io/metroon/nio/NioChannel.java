@@ -4,6 +4,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonException;
+import io.metroon.client.RangeLock;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.files.OpenFile;
@@ -416,10 +417,7 @@ final class NioChannel extends FileChannel {
         boolean granted = false;
         try {
             granted = call(waits, open -> {
-                if (waits) {
-                    open.lock(lock.wanted());
-                }
-                boolean held = waits || open.tryLock(lock.wanted());
+                boolean held = take(open, lock.wanted(), waits);
                 if (held) {
                     lock.granted(open.lockFence());
                 }
@@ -430,6 +428,19 @@ final class NioChannel extends FileChannel {
             if (!granted) {
                 lock.forget();
             }
+        }
+    }
+
+    private static boolean take(OpenFile open, RangeLock wanted, boolean waits) {
+        try {
+            if (waits) {
+                open.lock(wanted);
+            }
+            return waits || open.tryLock(wanted);
+        } catch (MetroonException failure) {
+            // The cluster may have granted it, and the program gets no lock that it could release.
+            open.abandonLocks(wanted.owner(), wanted.flock());
+            throw failure;
         }
     }
 

@@ -3,6 +3,7 @@ package io.metroon.nio;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Accounts;
 import io.metroon.client.Attributes;
@@ -11,9 +12,11 @@ import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Quota;
 import io.metroon.client.RefusedException;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.testing.Relay;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -112,6 +115,26 @@ class ProviderTest {
                 assertThat(second.isValid()).isTrue();
             }
             assertThat(other.tryLock(15, 1, false)).isNotNull();
+        }
+    }
+
+    @Test
+    void aLockWithoutAnAnswer_isReleased_andTheChannelKeepsItsOthers() throws IOException {
+        Path file = Files.createFile(there.getPath("/f"));
+        try (Relay relay = new Relay(node.url());
+                FileSystem behind = FileSystems.newFileSystem(
+                        URI.create(relay.url().replace("http", "metroon")), Map.of("timeout", "2"));
+                FileChannel own = FileChannel.open(behind.getPath("/f"), StandardOpenOption.WRITE);
+                FileChannel other = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            FileLock earlier = own.lock(0, 10, false);
+            relay.holdReplies();
+            assertThatThrownBy(() -> own.tryLock(10, 10, false)).hasCauseInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+
+            await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> own.tryLock(10, 10, false) != null);
+
+            assertThat(earlier.isValid()).isTrue();
+            assertThat(other.tryLock(0, 10, false)).isNull();
         }
     }
 
