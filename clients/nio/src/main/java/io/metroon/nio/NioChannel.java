@@ -286,8 +286,11 @@ final class NioChannel extends FileChannel {
             // One append, so that no other comes between the parts.
             ByteBuffer all = ByteBuffer.allocate(
                     parts.stream().mapToInt(ByteBuffer::remaining).reduce(0, Math::addExact));
-            parts.forEach(all::put);
-            return write(all.flip());
+            parts.forEach(part -> all.put(part.duplicate()));
+            int bytes = write(all.flip());
+            // Only now, so that a write that fails can be repeated.
+            parts.forEach(part -> part.position(part.limit()));
+            return bytes;
         }
         synchronized (positioning) {
             long total = 0;

@@ -345,6 +345,22 @@ class ProviderTest {
     }
 
     @Test
+    void aGatheringAppendThatFails_leavesItsBuffersForTheNextTry() throws IOException {
+        Path file = Files.createFile(Files.createDirectory(here.getPath("/d")).resolve("f"));
+        Quota.Directory directory = new Quota.Directory(MetroonPath.of("/d"));
+        ByteBuffer[] parts = {ByteBuffer.wrap(new byte[] {1, 2}), ByteBuffer.wrap(new byte[] {3})};
+        node.client().blocking().quotas().set(directory, Quota.NONE.withBytes(2));
+        try (FileChannel log = FileChannel.open(file, StandardOpenOption.APPEND)) {
+            assertThatThrownBy(() -> log.write(parts)).hasMessageContaining("/d: the quota");
+            node.client().blocking().quotas().set(directory, Quota.NONE.withBytes(3));
+
+            assertThat(log.write(parts)).isEqualTo(3);
+        }
+        assertThat(parts).noneMatch(ByteBuffer::hasRemaining);
+        assertThat(Files.readAllBytes(file)).containsExactly(1, 2, 3);
+    }
+
+    @Test
     void aNameThatIsNotUtf8_leadsToItsFile() throws IOException {
         node.client().blocking().putContent(MetroonPath.ofEncoded("/caf%E9"), "text");
 
