@@ -21,18 +21,11 @@ import org.jspecify.annotations.Nullable;
  * wait and leaves the connection open, so that another thread can go on.
  */
 final class Connection {
-    /** The most that is read or written at once. The JDK copies it through native memory, which each thread keeps. */
-    static final int PIECE_BYTES = 64 << 10;
-
-    /** Room for one record of TLS. A mount has hundreds of connections in a small heap, so only long replies get more. */
-    static final int RECORD_BYTES = 19 << 10;
-
     final long openedNanos = System.nanoTime();
 
     private final SocketChannel channel;
     private final Selector selector;
     private final SelectionKey key;
-    private ByteBuffer received = ByteBuffer.allocate(RECORD_BYTES);
     private @Nullable TlsRecords tls;
 
     /** Not connected yet. */
@@ -58,7 +51,7 @@ final class Connection {
     /** Shakes hands. From then on all bytes pass through the engine. */
     void secure(SSLEngine engine, long deadlineNanos) throws IOException {
         TlsRecords records = new TlsRecords(engine, channel);
-        for (int needed = records.shakeHands(received); needed != 0; needed = records.shakeHands(received)) {
+        for (int needed = records.shakeHands(); needed != 0; needed = records.shakeHands()) {
             awaitOrFail(needed, deadlineNanos, "the TLS handshake timed out");
         }
         tls = records;
@@ -108,41 +101,18 @@ final class Connection {
 
     /** Writes what the socket takes now, and returns whether that was all. */
     boolean write(ByteBuffer bytes) throws IOException {
-        if (tls != null) {
-            return tls.write(bytes);
-        }
-        int end = bytes.limit();
-        boolean taken = true;
-        while (taken && bytes.position() < end) {
-            channel.write(bytes.limit(Math.min(end, bytes.position() + PIECE_BYTES)));
-            taken = !bytes.hasRemaining();
-            bytes.limit(end);
-        }
-        return taken;
+        return tls == null ? SocketBuffers.write(channel, bytes) : tls.write(bytes);
     }
 
-    /** What has arrived, perhaps nothing, valid until the next call; null at the end. */
-    @Nullable ByteBuffer read() throws IOException {
-        ByteBuffer into = received.clear();
-        int count = tls == null ? channel.read(into) : tls.read(into);
-        if (count == RECORD_BYTES && into.capacity() < PIECE_BYTES) {
-            received = ByteBuffer.allocate(PIECE_BYTES);
-        }
-        return count < 0 ? null : into.flip();
-    }
-
-    /** Gives back the memory that a long reply took. */
-    void shrink() {
-        if (received.capacity() > RECORD_BYTES) {
-            received = ByteBuffer.allocate(RECORD_BYTES);
-        }
+    /** Hands over what has arrived, if anything. Returns its length, or -1 at the end. */
+    int read(SocketBuffers.Receiver receiver) throws IOException {
+        return tls == null ? SocketBuffers.read(channel, Integer.MAX_VALUE, receiver) : tls.read(receiver);
     }
 
     /** Whether the other side has neither closed the connection nor sent anything since its last reply. */
     boolean isQuiet() {
         try {
-            ByteBuffer bytes = read();
-            return bytes != null && !bytes.hasRemaining();
+            return read(unasked -> {}) == 0;
         } catch (IOException reset) {
             return false;
         }

@@ -213,7 +213,6 @@ final class Connections {
         Waiter next = null;
         synchronized (this) {
             if (connection != null && !closed) {
-                connection.shrink();
                 idle.push(new Idle(connection, System.nanoTime()));
                 sweepLater();
             }

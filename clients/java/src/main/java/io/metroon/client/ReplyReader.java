@@ -52,7 +52,7 @@ final class ReplyReader {
     }
 
     /**
-     * Takes all bytes of a buffer that has an array.
+     * Takes all bytes of a buffer.
      *
      * @throws IOException if they are no such response, or it is too long
      */
@@ -131,20 +131,18 @@ final class ReplyReader {
     }
 
     private void readLine(ByteBuffer bytes) throws IOException {
-        byte[] array = bytes.array();
-        int from = bytes.arrayOffset() + bytes.position();
-        int end = from + bytes.remaining();
-        int to = from;
-        while (to < end && array[to] != '\n') {
+        int end = bytes.limit();
+        int to = bytes.position();
+        while (to < end && bytes.get(to) != '\n') {
             to++;
         }
-        int count = Math.min(end, to + 1) - from;
-        bytes.position(bytes.position() + count);
-        linesBytes += count;
+        byte[] text = new byte[to - bytes.position()];
+        linesBytes += Math.min(end, to + 1) - bytes.position();
+        bytes.get(text).position(Math.min(end, to + 1));
         if (linesBytes > LINES_BYTES_MAX) {
             throw new ProtocolException("the head of the reply has more than " + LINES_BYTES_MAX + " bytes");
         }
-        String line = partialLine.concat(new String(array, from, to - from, StandardCharsets.ISO_8859_1));
+        String line = partialLine.concat(new String(text, StandardCharsets.ISO_8859_1));
         partialLine = to < end ? "" : line;
         if (to < end) {
             line(line);

@@ -181,12 +181,11 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
 
     private void read(Connection used) throws IOException {
         while (!reader.isComplete()) {
-            ByteBuffer bytes = used.read();
-            if (bytes == null) {
+            int count = used.read(reader::read);
+            if (count < 0) {
                 reader.readEnd();
-            } else if (bytes.hasRemaining()) {
+            } else if (count > 0) {
                 extend();
-                reader.read(bytes);
                 drain(DOWNLOAD_PIECE_BYTES);
             } else {
                 break;

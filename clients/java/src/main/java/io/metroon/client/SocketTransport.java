@@ -33,6 +33,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class SocketTransport implements Transport {
     private static final long TIMER_IDLE_SECONDS = 10;
+    /** With a quick start, shorter content is sent as one request. */
+    private static final int SHORT_UPLOAD_BYTES = 64 << 10;
+
     private static final HttpCall READY = HttpCall.get("/health/ready", Map.of());
 
     /** A burst leaves hundreds of them, each with its stack, so idle ones end soon. */
@@ -154,7 +157,7 @@ final class SocketTransport implements Transport {
         }
         return ContentUpload.fromSource(() -> begin(source), reader).thenCompose(begun -> {
             byte[] first = begun.first();
-            if (first.length < Connection.PIECE_BYTES) {
+            if (first.length < SHORT_UPLOAD_BYTES) {
                 return send(
                         endpoint, new HttpCall(call.method(), call.target(), call.headers(), first, call.key()), idle);
             }
@@ -182,8 +185,8 @@ final class SocketTransport implements Transport {
         InputStream content = source.open();
         boolean more = false;
         try {
-            byte[] first = content.readNBytes(Connection.PIECE_BYTES);
-            more = first.length == Connection.PIECE_BYTES;
+            byte[] first = content.readNBytes(SHORT_UPLOAD_BYTES);
+            more = first.length == SHORT_UPLOAD_BYTES;
             return new Begun(first, content);
         } finally {
             if (!more) {

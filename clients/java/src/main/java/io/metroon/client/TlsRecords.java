@@ -13,15 +13,19 @@ import javax.net.ssl.SSLException;
 
 /** Moves the records of an {@link SSLEngine} to and from a socket that doesn't block. For one thread at a time. */
 final class TlsRecords {
+    /** Room for one record. */
+    private static final int RECORD_BYTES = 19 << 10;
+
     private static final ByteBuffer NOTHING = ByteBuffer.allocate(0);
 
     private final SSLEngine engine;
     private final SocketChannel channel;
 
     /** Both are ready to be read from. */
-    private final ByteBuffer in = ByteBuffer.allocate(Connection.RECORD_BYTES).flip();
+    private final ByteBuffer in = ByteBuffer.allocate(RECORD_BYTES).flip();
 
-    private ByteBuffer out = ByteBuffer.allocate(Connection.RECORD_BYTES).flip();
+    private ByteBuffer out = ByteBuffer.allocate(RECORD_BYTES).flip();
+    private final ByteBuffer plain = ByteBuffer.allocate(RECORD_BYTES);
 
     TlsRecords(SSLEngine engine, SocketChannel channel) throws SSLException {
         this.engine = engine;
@@ -30,12 +34,12 @@ final class TlsRecords {
     }
 
     /** Goes on with the handshake. Returns the operation of a {@link SelectionKey} that it has to wait for, or 0 at its end. */
-    int shakeHands(ByteBuffer scratch) throws IOException {
+    int shakeHands() throws IOException {
         while (write(NOTHING)) {
             if (engine.getHandshakeStatus() == HandshakeStatus.NOT_HANDSHAKING) {
                 return 0;
             }
-            Status status = unwrap(scratch.clear());
+            Status status = unwrap(plain.clear());
             int count = status == Status.BUFFER_UNDERFLOW ? fill() : 1;
             if (status == Status.CLOSED || count < 0) {
                 throw new EOFException("the connection was closed during the TLS handshake");
@@ -48,7 +52,7 @@ final class TlsRecords {
 
     /** As {@link Connection#write}. It also sends what the engine has to say by itself. */
     boolean write(ByteBuffer bytes) throws IOException {
-        while (flush()) {
+        while (SocketBuffers.write(channel, out)) {
             if (!needsWrap(bytes)) {
                 return true;
             }
@@ -69,20 +73,15 @@ final class TlsRecords {
         return bytes.hasRemaining() || engine.getHandshakeStatus() == HandshakeStatus.NEED_WRAP;
     }
 
-    private boolean flush() throws IOException {
-        if (out.hasRemaining()) {
-            channel.write(out);
-        }
-        return !out.hasRemaining();
-    }
-
-    /** As {@link SocketChannel#read(ByteBuffer)}, into an empty buffer with room for a record. After 0, only the socket can bring more. */
-    int read(ByteBuffer into) throws IOException {
+    /** As {@link Connection#read}. After 0, only the socket can bring more. */
+    int read(SocketBuffers.Receiver receiver) throws IOException {
+        plain.clear();
         while (true) {
-            if (unwrap(into) == Status.OK) {
+            if (unwrap(plain) == Status.OK) {
                 continue;
-            } else if (into.position() > 0) {
-                return into.position();
+            } else if (plain.position() > 0) {
+                receiver.receive(plain.flip());
+                return plain.limit();
             }
             int count = engine.isInboundDone() ? -1 : fill();
             if (count <= 0) {
@@ -104,7 +103,7 @@ final class TlsRecords {
     }
 
     private int fill() throws IOException {
-        int count = channel.read(in.compact());
+        int count = SocketBuffers.read(channel, in.compact().remaining(), in::put);
         in.flip();
         return count;
     }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.management.BufferPoolMXBean;
+import java.lang.management.ManagementFactory;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
@@ -22,8 +24,10 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The test plays the server, byte by byte. Each test begins with one idle connection, which is all that the transport may have. */
+@Isolated("counts the native buffers of the process")
 @Timeout(60)
 class SocketTransportTest {
     private static final Duration LONG = Duration.ofMinutes(5);
@@ -103,6 +107,30 @@ class SocketTransportTest {
         answer(OK);
 
         assertThat(own.get()).isTrue();
+    }
+
+    @Test
+    void manyCallers_keepNoNativeMemoryOfTheirOwn() throws Exception {
+        BufferPoolMXBean direct = ManagementFactory.getPlatformMXBeans(BufferPoolMXBean.class).stream()
+                .filter(pool -> pool.getName().equals("direct"))
+                .findAny()
+                .orElseThrow();
+        int count = 200;
+        long before = direct.getCount();
+        // It starts a thread for each of its first tasks, and keeps them.
+        ExecutorService callers = Executors.newFixedThreadPool(count);
+        try {
+            for (int i = 0; i < count; i++) {
+                Future<HttpReply> reply = callers.submit(() ->
+                        CallingThread.run(() -> transport.send(node, GET, LONG)).join());
+                answer(OK);
+                assertThat(reply.get().body()).asString().isEqualTo("ok");
+            }
+
+            assertThat(direct.getCount() - before).isLessThan(count / 2);
+        } finally {
+            callers.shutdownNow();
+        }
     }
 
     @Test
