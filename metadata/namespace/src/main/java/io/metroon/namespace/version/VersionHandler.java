@@ -65,6 +65,7 @@ public record VersionHandler(Tree tree, VersionStore store) {
             throw Checks.refused(ErrorCode.EBUSY, path, "its earlier versions are still being removed");
         }
         new Versions(tree).requireWritten(directory, path);
+        new Versions(tree).requireRestored(path, directory);
     }
 
     public VersionStep handle(VersionChange.Purge purge) {

@@ -100,6 +100,8 @@ public final class VersionKeeper implements TreeObserver {
                 throw Checks.refused(
                         ErrorCode.EBUSY, to.path(), "a directory that keeps versions can't move into another");
             }
+            // Only its place tells that a restore has yet to write its versions.
+            versions.requireRestored(to.path(), directory.number());
             versions.tops().move(tree.rows(), directory.number(), directory.parent(), to.directory());
         }
     }

@@ -438,6 +438,33 @@ class VersionsTest {
                 .isOne();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/p/d", "/p/d/v"})
+    void aLargeRollback_keepsAVersionedDirectoryBelowIt_untilItIsWritten(String moved) {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(directory("/p"), directory("/p/d"), directory("/p/d/v"), History.on("/p/d/v"));
+        small.must(content("/p/d/v/a", "1"), content("/p/d/v/b", "1"), Tester.take("/p", "s0"));
+        small.must(content("/p/d/v/a", "2"), content("/p/d/v/b", "2"), RollbackTest.back("/p", "s0", "s1"));
+        Command out = rename(moved, "/out", Command.RenameMode.NOREPLACE);
+        assertThat(small.refused(out).code()).isEqualTo(ErrorCode.EBUSY);
+        small.reclaim();
+        small.must(out);
+        assertThat(new History(small, Caller.ROOT).contents("/p/d/v/a".replace(moved, "/out")))
+                .containsExactly("1", "2", "1");
+    }
+
+    @Test
+    void aDirectoryThatHasLeftALargeRollback_getsVersionsOnceItIsWritten() {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(directory("/p"), directory("/p/d"));
+        small.must(content("/p/d/a", "1"), content("/p/d/b", "1"), Tester.take("/p", "s0"));
+        small.must(content("/p/d/a", "2"), content("/p/d/b", "2"), RollbackTest.back("/p", "s0", "s1"));
+        small.must(rename("/p/d", "/out", Command.RenameMode.NOREPLACE));
+        assertThat(small.refused(History.on("/out")).code()).isEqualTo(ErrorCode.EBUSY);
+        small.reclaim();
+        small.must(History.on("/out"));
+    }
+
     @Test
     void aFullDirectory_comesBackOnce_withItsQuota() {
         tester.must(
