@@ -74,7 +74,10 @@ final class Retentions {
                 .map(object -> ObjectVersion.of(object)
                         .filter(ObjectVersion::lockable)
                         .map(version -> version.info().lock())
-                        .orElseThrow(S3Error::withoutLocks));
+                        .orElseThrow(() -> object.xattrs().containsKey(ObjectVersion.UNWRITTEN_XATTR)
+                                ? S3Error.SLOW_DOWN.because(
+                                        "the versions that a large restore leaves are still being written")
+                                : S3Error.withoutLocks()));
     }
 
     static Future<Response> get(S3Call call) {

@@ -11,8 +11,10 @@ import io.metroon.gateway.s3.SigningClient.Reply;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Refusal;
+import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.version.VersionChange;
 import io.metroon.namespace.model.version.VersionSettings;
@@ -424,6 +426,27 @@ class S3VersionsTest {
                 .map(Reply::outcome)
                 .containsOnly(DENIED);
         ada.ask("DELETE " + bobs, BYPASS, "true").ok();
+    }
+
+    @Test
+    void duringALargeRestore_aLockIsUnknown_andItsObjectReadable() {
+        enable();
+        ada.send("PUT /web?object-lock", LOCKS).ok();
+        put("f", "text", MODE, "COMPLIANCE", UNTIL, DATE, HOLD, "ON");
+        Caller root = new Caller(Caller.ROOT, List.of());
+        FilePath web = FilePath.parse("/web");
+        run(new Command.As(root, new Command.Snapshot(new SnapshotChange.Create(web, Name.of("s"), false))));
+        // Over 4 MiB of small files make a restore large.
+        IntStream.range(0, 70).forEach(n -> put("f" + n, "x".repeat(64 << 10)));
+        run(new Command.As(
+                root, new Command.Snapshot(new SnapshotChange.Rollback(web, Name.of("s"), Name.of("kept")))));
+        assertThat(Stream.of("retention", "legal-hold"))
+                .map(part -> ada.ask("GET /web/f?" + part).outcome())
+                .containsOnly("503 SlowDown");
+        assertThat(ada.ask("GET /web/.snapshot/s/f?retention").outcome()).isEqualTo("400 InvalidRequest");
+        assertThat(ada.ask("HEAD /web/f").ok().headers()).doesNotContainKeys(VersionIds.HEADER, MODE, HOLD);
+        IntStream.range(0, 10).forEach(step -> run(new Command.Reclaim(1_000)));
+        assertThat(ada.ask("GET /web/f?retention").ok().all("Mode")).containsExactly("COMPLIANCE");
     }
 
     @Test

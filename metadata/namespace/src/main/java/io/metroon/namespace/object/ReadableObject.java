@@ -30,15 +30,18 @@ record ReadableObject(TreeView tree, Inode inode, Stat stat) {
                 ? walk.apply(key.path())
                 : new PathWalk.Found(tree, versioned.path().place());
         Inode object = ObjectRules.requireReadable(found, key);
-        // What a large restore brings gets its id only when it is written.
-        Map<String, byte[]> version = versioned == null
-                        || (tree.overlay().isPending()
-                                && !new Versions(tree)
-                                        .areWritten(versioned.path().top()))
-                ? Map.of()
-                : Map.of(ObjectVersion.XATTR, versioned.describe(object).encode());
+        Map<String, byte[]> version = versioned == null ? Map.of() : version(tree, versioned, object);
         return new ReadableObject(
                 found.tree(), object, new ObjectTimes(found.tree(), level).stat(key, found.place(), object, version));
+    }
+
+    private static Map<String, byte[]> version(TreeView tree, VersionedKey key, Inode file) {
+        // What a large restore brings gets its id only when it is written.
+        if (tree.overlay().isPending()
+                && !new Versions(tree).areWritten(key.path().top())) {
+            return key.bucket().settings().lockable() ? Map.of(ObjectVersion.UNWRITTEN_XATTR, new byte[0]) : Map.of();
+        }
+        return Map.of(ObjectVersion.XATTR, key.describe(file).encode());
     }
 
     private static ReadableObject old(TreeView tree, VersionedKey key) {

@@ -17,6 +17,9 @@ public record ObjectVersion(VersionInfo info, boolean isMarker, boolean lockable
     /** In the reply to a copy, that of its source. */
     public static final String SOURCE_XATTR = "metroon.s3.source";
 
+    /** Takes the place of {@link #XATTR} in a bucket with locks, while the version and its lock are not known. */
+    public static final String UNWRITTEN_XATTR = "metroon.s3.unwritten";
+
     public static Optional<ObjectVersion> of(Stat object) {
         return of(object, XATTR);
     }
