@@ -185,7 +185,8 @@ final class Completion {
 
     /** A client that missed the response sends the request again. */
     private Future<Response> repeated() {
-        return call.stat(upload.key())
+        return call.joinedBefore(upload.key())
+                .compose(first -> first.map(Future::succeededFuture).orElseGet(() -> call.stat(upload.key())))
                 .compose(
                         object -> ObjectInfo.of(object).upload().equals(upload.id())
                                 ? call.written(response(ObjectInfo.of(object)), object)

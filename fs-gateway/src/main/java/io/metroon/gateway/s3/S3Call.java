@@ -3,6 +3,7 @@ package io.metroon.gateway.s3;
 import io.metroon.gateway.content.ContentRead;
 import io.metroon.gateway.content.ContentWrite;
 import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
@@ -28,6 +29,7 @@ import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.streams.ReadStream;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -203,12 +205,29 @@ record S3Call(
         });
     }
 
-    /** Stores parts of other objects as one, after the body was read. Whole chunks are shared. */
+    /**
+     * Stores parts of other objects as one, after the body was read. Whole chunks are shared. The parts don't count for the idempotency key, since a retry
+     * may find them gone.
+     */
     Future<Stat> join(ObjectKey key, List<ContentWrite.Part> parts, ObjectInfo info, ObjectMatch match) {
         ContentWrite write =
                 write(key, () -> info, match).from(exchange.client(), 0).endingWith(parts);
-        return exchange.write(write, exchange.bytes())
+        ContentWrite.Keyed once = write.key();
+        return exchange.write(once == null ? write : write.keyed(ofParts -> once.of(new byte[0])), exchange.bytes())
                 .map(answer -> ((Reply.Stated) accepted(answer.reply(), false)).stat());
+    }
+
+    /** The object that an earlier attempt of this request has {@linkplain #join joined}, if the log still has the reply. */
+    Future<Optional<Stat>> joinedBefore(ObjectKey key) {
+        if (!exchange.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+            return Future.succeededFuture(Optional.empty());
+        }
+        // Only a command gets a stored reply. This one changes nothing, since no object has an empty tag.
+        ObjectMatch never = new ObjectMatch(List.of(""), List.of(), Long.MAX_VALUE, Long.MIN_VALUE);
+        ObjectChange put = new ObjectChange.Put(key, new byte[0], null, List.of(), ObjectInfo.NONE, never);
+        return exchange.execute(new Command.OnObjects(put, granted), Buffer.buffer())
+                .map(answer ->
+                        answer.reply() instanceof Reply.Stated first ? Optional.of(first.stat()) : Optional.empty());
     }
 
     private ContentWrite write(ObjectKey key, Supplier<ObjectInfo> info, ObjectMatch match) {

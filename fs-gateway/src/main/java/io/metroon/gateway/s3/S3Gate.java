@@ -186,9 +186,11 @@ public final class S3Gate implements Gate, Facade {
                         HeaderNames.IDEMPOTENCY_KEY)
                 .forEach(headers::remove);
         // AWS's SDKs keep this id in their retries. Without it, the winner of a race whose node died would be told that
-        // it lost.
+        // it lost, and the sender of a completion that there is no such upload.
         String invocation = request.header("amz-sdk-invocation-id");
-        if ((headers.contains(HttpHeaders.IF_MATCH) || headers.contains(HttpHeaders.IF_NONE_MATCH))
+        boolean completes =
+                request.method().equals(HttpMethod.POST) && request.query().containsKey("uploadId");
+        if ((completes || headers.contains(HttpHeaders.IF_MATCH) || headers.contains(HttpHeaders.IF_NONE_MATCH))
                 && INVOCATION.matcher(invocation).matches()) {
             headers.set(HeaderNames.IDEMPOTENCY_KEY, "s3:" + invocation);
         }

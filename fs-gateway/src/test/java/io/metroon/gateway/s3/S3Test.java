@@ -467,6 +467,34 @@ class S3Test {
         assertThat(s3.ask("GET " + upload).outcome()).isEqualTo("404 NoSuchUpload");
     }
 
+    @ParameterizedTest
+    @CsvSource({"1, If-None-Match", "200000, If-None-Match", "200000, x-other"})
+    void aRetriedCompletion_getsItsFirstAnswer_whateverHasBecomeOfItsKey(int size, String header) {
+        String upload = "/bucket/f?uploadId="
+                + s3.ask("POST /bucket/f?uploads").ok().all("UploadId").get(0);
+        String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"
+                + s3.send("PUT " + upload + "&partNumber=1", "x".repeat(size))
+                        .ok()
+                        .header("etag")
+                + "</ETag></Part></CompleteMultipartUpload>";
+        String[] retried = {
+            header, "*", "amz-sdk-invocation-id", UUID.randomUUID().toString()
+        };
+        String first = s3.send("POST " + upload, parts, retried).ok().body();
+        for (String later : List.of("PUT", "DELETE")) {
+            s3.ask(later + " /bucket/f").ok();
+            assertThat(s3.send("POST " + upload, parts, retried).ok().body()).isEqualTo(first);
+            assertThat(s3.send(
+                                    "POST " + upload,
+                                    parts,
+                                    "amz-sdk-invocation-id",
+                                    UUID.randomUUID().toString())
+                            .outcome())
+                    .isEqualTo("404 NoSuchUpload");
+            assertThat(s3.ask("GET /bucket").all("Size")).isEqualTo(later.equals("PUT") ? List.of("0") : List.of());
+        }
+    }
+
     @Test
     void uploads_areListedByKeyAndTime_andEndWithTheirBucket() {
         List<String> ids = new ArrayList<>();
