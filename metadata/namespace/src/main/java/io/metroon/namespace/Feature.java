@@ -121,6 +121,8 @@ public enum Feature {
     LATE_WRITES(14),
     /** A new quota or schedule doesn't end a lapsed delegation, whose holder may be waiting for room. */
     WAITING_HOLDERS(14),
+    /** A multipart upload expires also after a restore, an undelete or a rename has brought it back. */
+    RETURNED_UPLOADS(14),
     /** The log has the keys that encrypt the bucket and the archive. */
     ENCRYPTION(14);
 

@@ -159,6 +159,7 @@ public final class Namespace implements AutoCloseable {
                 new NewNames(rows, copyOnWrite),
                 new PathBoundsKeeper(tree),
                 new UsageCounter(rows),
+                new Uploads.Returns(tree),
                 sums,
                 sums.hidden(),
                 delegations,

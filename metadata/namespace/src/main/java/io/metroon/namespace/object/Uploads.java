@@ -29,6 +29,7 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Principal;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.Standings;
 import java.time.Duration;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Begins and ends multipart uploads. An upload is a private directory whose files are the parts, so quotas, failover and backups need
@@ -57,6 +59,27 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
         @Override
         public Encoded encode() {
             return Table.MULTIPART.keyOf(clockMillis, directory);
+        }
+    }
+
+    /** Marks each directory that gets the name of an upload: a restore gives it a new inode, and one that was renamed may have lost its row. */
+    public record Returns(Tree tree) implements TreeObserver {
+        @Override
+        public void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
+            if (after.type == EntryType.DIRECTORY
+                    && after.hasXattrs
+                    && tree.has(Feature.RETURNED_UPLOADS)
+                    && ObjectKey.text(Checks.requireName(to)).startsWith(ObjectKey.UPLOAD_PREFIX)) {
+                byte[] upload = tree.xattrsAfter(after).getOrDefault(XATTR, new byte[0]);
+                if (upload.length > Long.BYTES) {
+                    tree.rows().mark(new Expiry(ByteWriter.int64At(upload, 0), after.number()));
+                }
+            }
+        }
+
+        @Override
+        public void move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {
+            link(to, before, after);
         }
     }
 
@@ -203,6 +226,10 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
         tree.rows().remove(Table.MULTIPART, first.key());
         long number = first.lastKeyNumber();
         FilePath path = new Standings(tree.withOverlay()).pathOf(number);
+        if (path == null && tree.has(Feature.RETURNED_UPLOADS) && tree.find(number) != null) {
+            // A directory above it may come back from the trash.
+            tree.rows().mark(new Expiry(tree.clockMillis() + RETRY_MILLIS, number));
+        }
         try {
             if (path != null && isUpload(path, tree.xattrs(tree.directory(number)))) {
                 executor.accept(new ObjectChange.Abort(path));

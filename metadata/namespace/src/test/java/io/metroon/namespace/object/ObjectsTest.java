@@ -16,6 +16,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -37,8 +38,11 @@ import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.model.object.ObjectSetting;
+import io.metroon.namespace.restore.RestoreTest;
+import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.Overlay;
@@ -47,6 +51,7 @@ import io.metroon.namespace.version.KnownTops;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -66,6 +71,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Objects over the tree. To repeat one seed: {@code -Dnamespace.seed=N}. */
 @Tag(Effort.SCALED)
@@ -406,6 +412,45 @@ class ObjectsTest {
         tester.must(by("ada", put(ObjectKey.of(BUCKET, "ada/d/f"), "12345", ObjectKey.uploadId(1, upload))));
         assertThat(tester.names("/b/ada")).containsExactly("d");
         assertThat(tester.bytesIn(Table.MULTIPART)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 1_000})
+    void aRestoredUpload_expires_unlessTheUpgradeIsHeld(int changesAtOnce) {
+        for (int level : List.of(Feature.RETURNED_UPLOADS.level() - 1, FeatureLevel.NEWEST)) {
+            Tester own =
+                    new Tester(NamespaceStore.inMemory(), new Limits(64, 400, 32, 5, changesAtOnce, 50, 20_000), level);
+            FilePath upload = own.must(directory("/b"), begin("f", 1)).path();
+            own.must(put(ObjectKey.of(upload, "00001"), "part", ""), take("/b", "s"));
+            own.must(new Command.OnObjects(new ObjectChange.Abort(upload)), RollbackTest.back("/b", "s", "kept"));
+            own.pass(Uploads.LIFE_MILLIS - 1);
+            assertThat(own.names("/b")).hasSize(1);
+            own.pass(1);
+            assertThat(own.names("/b")).hasSize(Feature.RETURNED_UPLOADS.isIn(level) ? 0 : 1);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"undeleted", "undeleted with its bucket", "moved back", "copied"})
+    void anUploadThatReturnsAfterItsTime_expires(String how) {
+        String upload = tester.must(begin("f", 1)).path().toString();
+        tester.must(put(ObjectKey.of(path(upload), "00001"), "part", ""), take("/", "s"));
+        tester.pass(Uploads.LIFE_MILLIS - 1);
+        String gone = how.endsWith("bucket") ? "/b" : upload;
+        tester.must(
+                how.startsWith("undeleted")
+                        ? Tester.deleteAll(gone)
+                        : rename(upload, "/rescued", Command.RenameMode.NOREPLACE));
+        tester.pass(2);
+        tester.must(
+                how.startsWith("undeleted")
+                        ? Tester.undelete(gone, gone)
+                        : how.equals("copied")
+                                ? RestoreTest.restore("/.snapshot/s" + upload, null)
+                                : RollbackTest.back("/", "s", "kept"));
+        assertThat(tester.names("/b")).hasSize(1);
+        tester.pass(Duration.ofHours(1).toMillis());
+        assertThat(tester.names("/b")).isEmpty();
     }
 
     @Test
