@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sets entries back to a snapshot. The command of a small restore writes all rows. A large one takes effect with its command too, as a
@@ -154,6 +155,9 @@ public final class RestoreHandler {
             lockRules.requireNamesUnlocked(to.path(), to.directory());
             requireCopyable(restore, then, before);
             tree.restore(to, null, () -> copy(restore, then, before, to, KeptSettings.NONE, writing));
+            if (inPlace) {
+                allowForVersions(to, null);
+            }
             return new Reply.Snapshots(List.of());
         }
         Inode now = tree.inode(to.dentry());
@@ -214,7 +218,6 @@ public final class RestoreHandler {
 
     /** Lets a large restore take effect. */
     private void begin(FilePath path, SnapshotTree then, long source, long target) {
-        quotas.reserve(then, then.revision(), source, tree.withOverlay(), target);
         Versions versions = new Versions(tree);
         if (versions.concern(target)) {
             // Nothing is reserved for the versions of what it replaces, so at least those of the last restore must have
@@ -222,7 +225,9 @@ public final class RestoreHandler {
             Stream.concat(Stream.of(target), versions.tops().in(target).stream())
                     .forEach(quotas.sums()::checkAbove);
             quotas.sums().checkOwners(tree.directory(target));
+            quotas.sums().requireWithinQuotas();
         }
+        quotas.reserve(then, then.revision(), source, tree.withOverlay(), target);
         RestoreWriter.begin(tree, copyOnWrite, path, then, source, target);
         if (tree.has(Feature.POSIX)) {
             RestoredLinks links =
@@ -245,6 +250,19 @@ public final class RestoreHandler {
         DirectorySnapshot kept = snapshots.take(place.path(), directory, name, false);
         check.run();
         tree.restore(place, replaced, change);
+        allowForVersions(place, replaced);
         return new Reply.Snapshots(List.of(kept));
+    }
+
+    /** Lets entries come back beside their old versions, which a lock may keep from being purged. */
+    private void allowForVersions(LookupResult place, @Nullable Inode replaced) {
+        Versions versions = new Versions(tree);
+        if (tree.has(Feature.VERSIONS)
+                && (versions.topOf(place.directory()) != 0
+                        || (replaced != null
+                                && replaced.isDirectory()
+                                && versions.tops().hasAnyIn(replaced.number())))) {
+            quotas.sums().allowTwice();
+        }
     }
 }

@@ -44,6 +44,7 @@ import io.metroon.namespace.model.version.VersionLock;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.metroon.namespace.model.version.VersionStep;
 import io.metroon.namespace.model.version.VersionTotals;
+import io.metroon.namespace.restore.RestoreTest;
 import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.Budget;
@@ -498,6 +499,34 @@ class VersionsTest {
         small.must(RollbackTest.back("/v", "s0", "s1"));
         small.reclaim();
         assertThat(small.refused(RollbackTest.back("/v", "s1", "s2")).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"file", "deleted file", "directory", "directory above"})
+    void aRestoreFromASnapshot_reachesTwiceTheQuota_butNoCopyDoes(String what) {
+        tester.must(History.lock("/v", VersionLock.Mode.COMPLIANCE, History.DAY), content("/v/f", "12345"));
+        tester.must(Tester.take("/", "s"), Tester.quota("/v", Quota.UNLIMITED, 6));
+        tester.must(what.equals("deleted file") ? delete("/v/f") : content("/v/f", "x"));
+        assertThat(tester.refused(RestoreTest.restore("/.snapshot/s/v/f", "/v/copy"))
+                        .code())
+                .isEqualTo(ErrorCode.EDQUOT);
+        tester.must(
+                what.equals("directory above")
+                        ? RollbackTest.back("/", "s", "kept")
+                        : RestoreTest.restore(what.equals("directory") ? "/.snapshot/s/v" : "/.snapshot/s/v/f", null));
+        assertThat(tester.read("/v/f")).isEqualTo("12345");
+        tester.must(delete("/v/f"));
+        assertThat(tester.refused(RollbackTest.back("/", "s", "again")).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
+    @Test
+    void aLargeRollback_fillsAFullDirectoryOnce() {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(directory("/v"), content("/v/a", "1"), content("/v/b", "1"), Tester.take("/v", "s0"));
+        small.must(History.on("/v"), Tester.quota("/v", Quota.UNLIMITED, 2), delete("/v/a"), delete("/v/b"));
+        small.must(RollbackTest.back("/v", "s0", "s1"));
+        small.reclaim();
+        assertThat(small.names("/v")).containsExactly("a", "b");
     }
 
     @Test
