@@ -20,6 +20,7 @@ import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.version.VersionStore;
 import io.metroon.namespace.version.Versions;
 import java.util.Objects;
 import java.util.SortedMap;
@@ -141,13 +142,16 @@ record ObjectDeletes(Tree tree, LockRules locks, DeleteHandler deletes) {
     }
 
     /** A bucket with hidden directories goes to the trash, with their rights and quotas. */
-    void deleteBucket(FilePath bucket) {
+    void deleteBucket(FilePath bucket, VersionStore store) {
         VersionedBucket versioned = VersionedBucket.find(tree, bucket);
         if (versioned != null) {
             LookupResult place = tree.openLiteral(bucket);
             tree.permissions().requireRemovable(place, tree.inode(Checks.requireDirectory(place)));
             if (versioned.hasOldVersions()) {
                 throw Checks.refused(ErrorCode.ENOTEMPTY, bucket, "the bucket has old versions or delete markers");
+            }
+            if (versioned.settings().lockable() && versioned.prefix().isEmpty()) {
+                versioned.unlisted().forEach(old -> store.removeUnlessLocked(bucket, old));
             }
         }
         remove(

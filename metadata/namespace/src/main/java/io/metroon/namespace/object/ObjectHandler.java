@@ -82,7 +82,7 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
         } else {
             FilePath bucket = ((ObjectChange.DeleteBucket) change).path();
             uploads().abortAllIn(bucket);
-            new ObjectDeletes(tree, locks, deletes).deleteBucket(bucket);
+            new ObjectDeletes(tree, locks, deletes).deleteBucket(bucket, history.store());
         }
         return new Reply.Done();
     }

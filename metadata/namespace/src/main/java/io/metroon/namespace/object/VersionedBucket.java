@@ -102,9 +102,19 @@ record VersionedBucket(TreeView tree, FilePath path, long top, int topDepth, Ver
         return objects("").findAny().isPresent();
     }
 
+    /** The old versions of symlinks and special files, which S3 doesn't show. */
+    List<OldVersion> unlisted() {
+        return search("")
+                .filter(old -> !old.isObject() && !old.inode().isDirectory())
+                .toList();
+    }
+
     private Stream<OldVersion> objects(String start) {
-        return new Versions(tree)
-                .scan(top, prefix() + start, "").stream().limit(SEARCHED_MAX).filter(OldVersion::isObject);
+        return search(start).filter(OldVersion::isObject);
+    }
+
+    private Stream<OldVersion> search(String start) {
+        return new Versions(tree).scan(top, prefix() + start, "").stream().limit(SEARCHED_MAX);
     }
 
     /** Whether a directory between the bucket and a version was closed to any user. */

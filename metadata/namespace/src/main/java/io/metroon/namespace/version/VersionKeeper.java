@@ -152,7 +152,8 @@ public final class VersionKeeper implements TreeObserver {
                     ErrorCode.EBUSY,
                     path,
                     (path == null ? "" : path + ": ")
-                            + "this would delete a directory that keeps versions: turn them off, or delete its files and purge their versions first");
+                            + "this would delete a directory that keeps versions: turn them off, or delete its files"
+                            + " and remove their versions with \"metroon versions purge\". With locks, those of symlinks and special files count too");
         }
         history.flush();
         store.configure(directory, VersionSettings.OFF);

@@ -342,6 +342,12 @@ public final class VersionStore {
         free(version);
     }
 
+    public void removeUnlessLocked(FilePath path, OldVersion version) {
+        if (!new VersionLocks(tree, version.top()).holds(version.info().lock())) {
+            remove(path, version, false);
+        }
+    }
+
     /** Removes an old version that is beyond a limit. If that is their number, only its own key has a gap, and newer versions lead a restore there. */
     void expire(OldVersion version) {
         if (dueMillis(version) <= tree.clockMillis()) {

@@ -21,6 +21,7 @@ import io.metroon.namespace.Feature;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
@@ -631,6 +632,28 @@ class VersionsTest {
         tester.pass(History.DAY);
         assertThat(root.purge("/v", false).removed()).isOne();
         tester.must(delete("/v/d"), delete("/v"));
+    }
+
+    @Test
+    void aBucket_goesWithItsOldLinksAndPipes_onceNoLockHolds() {
+        tester.must(
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, History.DAY),
+                directory("/v/d"),
+                Tester.link("/v/d/link", "target"),
+                Tester.create("/v/pipe", EntryType.FIFO, Attributes.NONE),
+                deleteAll("/v/d"));
+        tester.pass(History.DAY / 2);
+        tester.must(delete("/v/pipe"));
+        tester.pass(History.DAY / 2);
+        Command deleteBucket = new Command.OnObjects(new ObjectChange.DeleteBucket(path("/v")));
+        Refusal locked = tester.refused(deleteBucket);
+        assertThat(root.list("/v/d/link")).hasSize(1);
+        tester.pass(History.DAY / 2);
+        tester.must(deleteBucket);
+        tester.reclaim();
+        assertThat(tester.bytesIn(Table.VERSION)).isZero();
+        assertThat(locked.code()).isEqualTo(ErrorCode.EBUSY);
+        assertThat(locked.detail()).contains("symlinks", "metroon versions purge");
     }
 
     @ParameterizedTest
