@@ -13,6 +13,7 @@ import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RangeLock;
 import io.metroon.client.ReadMode;
+import io.metroon.client.RealPaths;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.nio.ByteBuffer;
@@ -47,6 +48,10 @@ public final class OpenFile implements AutoCloseable {
     private final boolean created;
     private final long inode;
     private volatile Supplier<MetroonPath> location;
+
+    /** The path of the open while its last name may be a symlink: it has no anchor, and nobody has told where the file is. */
+    private volatile @Nullable MetroonPath maybeLink;
+
     private volatile @Nullable OpenHandle handle;
     private @Nullable CompletableFuture<OpenHandle> opening;
     /** Why writes were lost that may have been its own. It then writes no more, since that would leave a gap. */
@@ -76,6 +81,7 @@ public final class OpenFile implements AutoCloseable {
         this.created = opened != null && opened.answer().created();
         this.inode = file.known().inode();
         this.location = () -> path;
+        this.maybeLink = path.anchor() == null ? path : null;
         this.untold = options.sole() ? null : files.losses.of(inode);
         this.handle = opened == null ? null : opened.handle();
     }
@@ -98,6 +104,7 @@ public final class OpenFile implements AutoCloseable {
 
     /** Asks {@code current} where the file is before each read without a handle, in the reading thread and without any lock. */
     public void follow(Supplier<MetroonPath> current) {
+        maybeLink = null;
         location = current;
     }
 
@@ -188,12 +195,30 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    /** Makes a call, for a lasting open once more if it finds that the lease has ended. */
+    /** Answers an ESTALE: an anchor doesn't follow a symlink at the end of its path. True if the open came through one, and now has the real path. */
+    boolean resolveLink() {
+        MetroonPath opened = maybeLink;
+        try {
+            if (opened == null || calls.client.blocking().stat(opened, false).target() == null) {
+                return false;
+            }
+            MetroonPath real = RealPaths.of(calls.client.blocking(), opened);
+            location = () -> real;
+            return true;
+        } catch (RefusedException gone) {
+            return false;
+        }
+    }
+
+    /** Makes a call, and once more if it finds a symlink in its way, or for a lasting open that the lease has ended. */
     private <T> T unfenced(Supplier<T> call) {
         OpenHandle used = handle;
         try {
             return call.get();
         } catch (RefusedException refused) {
+            if (used == null && refused.is(ErrorCode.ESTALE) && resolveLink()) {
+                return call.get();
+            }
             if (used == null || !Waits.isRefusal(refused, ErrorCode.EFENCED)) {
                 throw refused;
             }
@@ -509,7 +534,11 @@ public final class OpenFile implements AutoCloseable {
 
     /** Gives this open the {@link #handle} that a lock needs, unless it has one. */
     public void awaitHandle() {
-        OpenHandle unused = Waits.repeatable(hold());
+        OpenHandle unused = held();
+    }
+
+    private OpenHandle held() {
+        return unfenced(() -> Waits.repeatable(hold()));
     }
 
     private boolean take(FileLocks.Owner owner, RangeLock lock) {
@@ -610,8 +639,7 @@ public final class OpenFile implements AutoCloseable {
 
     /** A lock of another owner that is in the way of this one. */
     public Optional<RangeLock> conflict(RangeLock lock) {
-        return ask(new LeaseOperation.GetConflict(Waits.repeatable(hold()).id(), lock))
-                .conflict();
+        return ask(new LeaseOperation.GetConflict(held().id(), lock)).conflict();
     }
 
     /** Releases all locks of one kind that an owner holds on the file. Costs nothing if the owner has asked for none. */

@@ -282,19 +282,24 @@ public final class OpenFiles implements AutoCloseable {
                 bytes = WHOLE_BYTES_MAX;
                 continue;
             }
-            CompletableFuture<Boolean> gone = open.hold()
-                    .handle((held, failure) ->
-                            failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE));
             try {
-                Waits.atMost(gone, HOLD_MILLIS);
+                boolean gone = isGone(open) && (!open.resolveLink() || isGone(open));
+                if (!gone || replaced == REPLACEMENTS_MAX) {
+                    return open;
+                }
             } catch (UnavailableException interrupted) {
                 return open; // the handle follows
             }
-            if (!gone.getNow(false) || replaced == REPLACEMENTS_MAX) {
-                return open;
-            }
             open.close();
         }
+    }
+
+    /** Asks for a handle, and waits a while for it. True if the path no longer leads to the file. */
+    private static boolean isGone(OpenFile open) {
+        CompletableFuture<Boolean> gone = open.hold()
+                .handle((held, failure) -> failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE));
+        Waits.atMost(gone, HOLD_MILLIS);
+        return gone.getNow(false);
     }
 
     void dropWhole(SharedFile file) {

@@ -108,7 +108,7 @@ final class ReadableFile implements Closeable {
             throw new IOException(FSExceptionMessages.STREAM_IS_CLOSED);
         }
         if (file.equals(fenced)) {
-            OpenFile again = files.open(path.ofInode(stat.inode()), OpenOptions.READ);
+            OpenFile again = files.open(file.path().ofInode(stat.inode()), OpenOptions.READ);
             file.close();
             file = again;
             files.keep(stat.inode());

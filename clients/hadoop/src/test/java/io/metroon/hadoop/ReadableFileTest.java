@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.RefusedException;
 import io.metroon.client.RenameMode;
 import io.metroon.embedded.InMemoryNode;
@@ -57,6 +58,17 @@ class ReadableFileTest {
             direct.delete(FILE, false);
 
             assertThat(file.read(0, ByteBuffer.allocate(3 * BYTES))).isEqualTo(2 * BYTES);
+        }
+    }
+
+    @Test
+    void aLargeFileBehindALink_isRead_alsoAfterItsDelete() throws IOException {
+        direct.putContent(FILE, new byte[BYTES]);
+        direct.createSymlink(OTHER, Octets.of("f"));
+        try (ReadableFile file = ReadableFile.open(files, OTHER)) {
+            direct.delete(FILE, false);
+
+            assertThat(file.read(0, ByteBuffer.allocate(BYTES))).isEqualTo(BYTES);
         }
     }
 

@@ -73,6 +73,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two file systems of one node stand for two machines. */
 class ProviderTest {
@@ -239,6 +241,24 @@ class ProviderTest {
 
         assertThat(List.of(store.getTotalSpace(), store.getUsableSpace())).containsExactly(100L, 70L);
         assertThat(Files.getFileStore(here.getPath("/")).getUsableSpace()).isGreaterThan(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100_000, 3 << 20})
+    void aFileBehindALink_isReadAndLocked_andOutlastsItsDelete(int size) throws IOException {
+        byte[] bytes = new byte[size];
+        new Random(size).nextBytes(bytes);
+        Path file = Files.write(there.getPath("/f"), bytes);
+        Path link = Files.createSymbolicLink(here.getPath("/link"), here.getPath("f"));
+
+        assertThat(Files.readAllBytes(link)).isEqualTo(bytes);
+        try (FileChannel channel = FileChannel.open(link)) {
+            assertThat(channel.tryLock(0, 1, true)).isNotNull();
+        }
+        try (InputStream in = Files.newInputStream(link)) {
+            Files.delete(file);
+            assertThat(in.readAllBytes()).isEqualTo(bytes);
+        }
     }
 
     @Test
