@@ -378,7 +378,7 @@ final class CommandHandler implements Command.Handler<Reply> {
             return new Reply.Done();
         }
         if (command.change() instanceof VersionChange.Restore restore) {
-            sums.allowTwice();
+            sums.allowTwice(directory -> true);
             return new Reply.Stepped(new VersionRestore(tree, history, lockRules, copyOnWrite, restore).run());
         }
         return new Reply.Stepped(versions.handle((VersionChange.Purge) command.change()));

@@ -23,6 +23,7 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.SubtreeCheck;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.QuotaHandler;
 import io.metroon.namespace.version.Versions;
 import java.util.List;
@@ -262,7 +263,8 @@ public final class RestoreHandler {
                         || (replaced != null
                                 && replaced.isDirectory()
                                 && versions.tops().hasAnyIn(replaced.number())))) {
-            quotas.sums().allowTwice();
+            quotas.sums()
+                    .allowTwice(directory -> tree.isAttached(directory, TreeView.ROOT) && versions.concern(directory));
         }
     }
 }

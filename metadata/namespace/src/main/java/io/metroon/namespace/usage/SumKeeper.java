@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -57,7 +58,10 @@ public final class SumKeeper implements TreeObserver {
     private Optional<byte[]> counted = Optional.empty();
 
     private boolean countedIsRead;
-    private boolean twice;
+
+    /** Picks the directories whose quotas the current command may fill twice; null unless it may fill any so. */
+    private @Nullable LongPredicate twice;
+
     private volatile boolean mayHaveQuotas = true;
 
     /** A sum during one log entry. */
@@ -109,7 +113,7 @@ public final class SumKeeper implements TreeObserver {
             line.growth = Usage.NONE;
         }
         changed.clear();
-        twice = false;
+        twice = null;
         countedIsRead &= step == Step.SAVEPOINT;
         if (step == Step.BEGIN || step == Step.RESET) {
             lines.clear();
@@ -346,9 +350,13 @@ public final class SumKeeper implements TreeObserver {
         line.growth = new Usage(Math.max(1, line.growth.entries()), 0, 0, Math.max(1, line.growth.bytes()));
     }
 
-    /** Lets the current command fill each quota twice. So what filled one can come back beside its old versions. */
-    public void allowTwice() {
-        twice = true;
+    /** Lets the current command fill the quotas of owners and of some directories twice. So what filled one can come back beside its old versions. */
+    public void allowTwice(LongPredicate directories) {
+        twice = directories;
+    }
+
+    private boolean mayFillTwice(RowKey key) {
+        return twice != null && (!(key instanceof UsageKey.OfDirectory sum) || twice.test(sum.directory()));
     }
 
     private void addKept(Line line, Usage more, boolean refusable) {
@@ -496,7 +504,10 @@ public final class SumKeeper implements TreeObserver {
         for (Line line : changed) {
             if (line.now.isLimited() && !line.growth.equals(Usage.NONE)) {
                 new Standings(tree)
-                        .requireWithin(line.key, twice ? line.now.withTwiceTheQuota() : line.now, line.growth);
+                        .requireWithin(
+                                line.key,
+                                mayFillTwice(line.key) ? line.now.withTwiceTheQuota() : line.now,
+                                line.growth);
             }
             if (line.growth.bytes() > 0) {
                 new SizeRules(tree).requireOwnable(line.key, line.now.usage());

@@ -521,6 +521,13 @@ class VersionsTest {
     }
 
     @Test
+    void aRollbackAboveVersions_keepsTheQuotaOfADirectoryBesideThem() {
+        tester.must(directory("/a"), content("/a/f", "1234567890"), Tester.take("/", "s"));
+        tester.must(History.on("/v"), delete("/a/f"), Tester.quota("/a", Quota.UNLIMITED, 6));
+        assertThat(tester.refused(RollbackTest.back("/", "s", "kept")).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
+    @Test
     void aLargeRollback_fillsAFullDirectoryOnce() {
         Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
         small.must(directory("/v"), content("/v/a", "1"), content("/v/b", "1"), Tester.take("/v", "s0"));
