@@ -224,7 +224,7 @@ final class ServedMount {
      */
     boolean works() {
         Running now = running;
-        if (refused || hasLostChanges) {
+        if (refused || hasLostChanges || (now != null && now.mount().isReadOnlyAfterCrash())) {
             return false;
         }
         if (now == null) {

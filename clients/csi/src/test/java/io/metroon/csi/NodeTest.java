@@ -27,6 +27,7 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
@@ -244,6 +245,39 @@ class NodeTest {
         assertThat(first.get()).isTrue();
     }
 
+    private static void assumeMountsSurviveCrashes() {
+        assumeTrue(
+                Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
+                                .compareTo(Version.parse("6.9"))
+                        >= 0,
+                "needs Linux 6.9");
+    }
+
+    @Test
+    void afterACrashHasLostWrites_aNewPodGetsAMountThatItCanWrite() throws Exception {
+        assumeMountsSurviveCrashes();
+        publish("one", false, "");
+        assertThat(mounts.suspend()).isTrue();
+        Process doomed = ServingProcess.start(driver, worker);
+        // Only built-in commands: a child would flush the file when it closes its copy.
+        Process pod = new ProcessBuilder("sh", "-ec", "exec >one/f; echo lost; kill -9 " + doomed.pid() + "; read _")
+                .directory(work.toFile())
+                .start();
+        try {
+            assertThat(doomed.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            doomed.destroyForcibly().waitFor();
+            takeOver();
+            pod.getOutputStream().close();
+        }
+        pod.waitFor();
+        assertThat(shell("touch one/g")).contains("Read-only");
+
+        publish("two", false, "");
+        assertThat(shell("touch two/g")).isEmpty();
+        assertThat(shell("touch one/_SUCCESS")).contains("Read-only");
+    }
+
     /** A mount with the option "trace" calls this in the thread that serves a request. */
     private void log(String line) {
         if (line.contains("STATFS") && outOfMemory.getAndSet(false)) {
@@ -255,11 +289,7 @@ class NodeTest {
     /** The halt only blocks its thread, so the readers of the broken mount live on beside those of the next turn. */
     @Test
     void anErrorInOneMount_handsTheOthersOver_andEndsTheProcess_butNoMount() throws Exception {
-        assumeTrue(
-                Version.parse(System.getProperty("os.version").split("[^.0-9]", 2)[0])
-                                .compareTo(Version.parse("6.9"))
-                        >= 0,
-                "needs Linux 6.9");
+        assumeMountsSurviveCrashes();
         worker = Worker.Settings.in(work, "w1", 2, 32 << 20, this::log);
         takeOver();
         stage("a", "trace");

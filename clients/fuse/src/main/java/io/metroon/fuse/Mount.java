@@ -446,6 +446,12 @@ public final class Mount {
         return ended.isDone() && !ended.isCompletedExceptionally() && !suspended;
     }
 
+    /** Whether it is read-only because a crash has lost writes of which no program was told. That outlasts the programs that wrote. */
+    public boolean isReadOnlyAfterCrash() {
+        Volume parts = volume;
+        return parts != null && parts.isReadOnlyAfterCrash();
+    }
+
     /** Waits until the changes that delegations have answered so far are stored, however long the cluster is away. */
     public void awaitStored() throws LostChangesException {
         Volume parts = volume;

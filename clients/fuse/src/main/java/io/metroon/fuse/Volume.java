@@ -260,6 +260,12 @@ final class Volume {
         return outer != null && outer.isExpiring();
     }
 
+    /** See {@link Mount#isReadOnlyAfterCrash}. */
+    boolean isReadOnlyAfterCrash() {
+        Restartable outer = restartable;
+        return outer != null && outer.isReadOnlyAfterCrash();
+    }
+
     /** Ends the delegations of earlier processes. Until then, even a read of the mounted directory may wait for their recall. */
     static void endDelegations(MetroonClient client, Mount.Settings settings, SharedState state) {
         if (settings.delegates()) {

@@ -107,10 +107,14 @@ final class Damage {
         }
     }
 
+    /** Unlike a lost lock, this keeps the mount read-only after the program has ended. */
+    boolean hasUntoldLoss() {
+        return !marks.isEmpty() && marks.values().stream().anyMatch(all -> (all & UNTOLD) != 0);
+    }
+
     /** Precedes a change. */
     void requireWritable() {
-        if (!withoutLock.isEmpty()
-                || (!marks.isEmpty() && marks.values().stream().anyMatch(all -> (all & UNTOLD) != 0))) {
+        if (!withoutLock.isEmpty() || hasUntoldLoss()) {
             throw Errno.EROFS.exception();
         }
     }

@@ -135,6 +135,11 @@ public final class Restartable extends Forwarding<Caller> {
         return !expiry.isDone();
     }
 
+    /** Whether the mount is read-only because a crash has lost writes of which no program was told. */
+    public boolean isReadOnlyAfterCrash() {
+        return files.damage.hasUntoldLoss();
+    }
+
     /** To be called every second. */
     public void tick() {
         files.updateAll();
