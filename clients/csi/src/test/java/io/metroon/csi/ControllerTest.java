@@ -8,20 +8,25 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.Empty;
 import io.metroon.client.Accounts;
+import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Operation;
 import io.metroon.client.Quota;
 import io.metroon.client.Transaction;
 import io.metroon.client.Versions;
 import io.metroon.csi.wire.Capability;
 import io.vertx.grpc.common.GrpcStatus;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,7 +72,7 @@ class ControllerTest {
 
     /** With more entries than a restore writes at once. */
     @Test
-    void aDeletedVolume_isInTheTrash_andItsSnapshotsAndClonesStay() {
+    void aDeletedVolume_isInTheTrash_andItsSnapshotsAndClonesStay() throws IOException {
         driver.create("a", 10 << 20, "");
         for (int part = 0; part < 2; part++) {
             Transaction files = root.transaction();
@@ -82,10 +87,37 @@ class ControllerTest {
         driver.create("restored", 0, "a@x");
         driver.controller.deleteSnapshot(id("a@x"));
         assertThat(root.exists("/volumes/a")).isFalse();
-        root.trash().undelete(driver.layout.data("a"), OptionalLong.empty(), MetroonPath.of("/recovered"));
-        for (String copy : List.of("/recovered", "/volumes/clone/data", "/volumes/restored/data")) {
-            assertThat(root.entries(copy).count()).as(copy).isEqualTo(1_200);
+        String recovered = undeleteAsTheRunbookSays("a");
+        root.accounts().addUser("ada", List.of(), "another password");
+        try (MetroonClient ada = MetroonClient.builder()
+                .endpoints(driver.node.url())
+                .user("ada", "another password")
+                .build()) {
+            for (String copy : List.of(recovered, "/volumes/clone/data", "/volumes/restored/data")) {
+                assertThat(root.entries(copy).count()).as(copy).isEqualTo(1_200);
+                assertFails(
+                        GrpcStatus.PERMISSION_DENIED, "", () -> ada.blocking().stat(copy + "/0-0"));
+            }
         }
+    }
+
+    /** Returns where the files are then. */
+    private String undeleteAsTheRunbookSays(String volume) throws IOException {
+        String row = Files.readAllLines(Path.of("../../docs/operations/volumes.md")).stream()
+                .filter(line -> line.startsWith("| a claim was deleted"))
+                .findFirst()
+                .orElseThrow()
+                .replace("VOLUME", volume);
+        Matcher mkdir = Pattern.compile("`metroon mkdir -m (\\d+) (\\S+)`").matcher(row);
+        if (mkdir.find()) {
+            root.execute(Operation.Create.directory(MetroonPath.of(mkdir.group(2)))
+                    .with(Attributes.NONE.mode(Integer.parseInt(mkdir.group(1), 8))));
+        }
+        Matcher undelete = Pattern.compile("`metroon undelete (\\S+) (\\S+)`").matcher(row);
+        assertThat(undelete.find()).isTrue();
+        root.trash()
+                .undelete(MetroonPath.of(undelete.group(1)), OptionalLong.empty(), MetroonPath.of(undelete.group(2)));
+        return undelete.group(2);
     }
 
     @Test
