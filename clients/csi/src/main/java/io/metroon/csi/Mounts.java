@@ -221,8 +221,18 @@ final class Mounts {
         }
     }
 
-    /** Leaves all mounts to the next process. If one can't be left now, serves them all again and returns false. */
+    /** Leaves all mounts to the next process. If one can't be left now, goes on serving them all and returns false. */
     boolean suspend() throws IOException, InterruptedException {
+        // An attempt that must fail would still pause all other mounts, and cost them their caches.
+        List<ServedMount> full = all.stream()
+                .map(Watched::mount)
+                .filter(ServedMount::waitsForRoom)
+                .toList();
+        if (!full.isEmpty()) {
+            full.forEach(mount -> mount.log("no mount is handed over until this volume has room for its changes:"
+                    + " raise its claim's storage, or free the cluster's disks"));
+            return false;
+        }
         handover.writeLock().lock();
         try {
             Map<Watched, CompletableFuture<Boolean>> results = suspendEach();

@@ -304,6 +304,15 @@ final class ServedMount {
         return givenUp;
     }
 
+    /** Whether {@link #suspend} would return false because its changes don't fit. */
+    boolean waitsForRoom() {
+        Running now = running;
+        return now != null
+                && !refused
+                && !now.mount().isUnmounted()
+                && now.mount().waitsForRoom();
+    }
+
     /** False if it still serves. */
     synchronized boolean suspend() {
         Running now = running;

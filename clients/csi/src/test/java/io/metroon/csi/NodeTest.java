@@ -217,6 +217,42 @@ class NodeTest {
     }
 
     @Test
+    void aFullVolumeWithUnstoredChanges_putsOffAHandover_andLeavesTheOtherMountsAlone() throws Exception {
+        worker = Worker.Settings.in(work, "w1", 2, 32 << 20, this::log);
+        takeOver();
+        driver.expand("a", 1L << 30);
+        publish("one", false, "", "delegate");
+        stage(driver.create("b", 1 << 20, ""));
+        try {
+            fillBehindADelegation();
+            assertThat(mounts.suspend()).isFalse();
+            assertThat(log)
+                    .noneMatch(line -> line.endsWith("resumed"))
+                    .anyMatch(
+                            line -> line.startsWith("/volumes/a/data: ") && line.contains("raise its claim's storage"));
+        } finally {
+            driver.expand("a", 2L << 30);
+            mounts.unstage(() -> driver.layout.data("b"), work.resolve("staged b"));
+        }
+        await().atMost(Duration.ofMinutes(1)).until(mounts::suspend);
+        takeOver();
+        assertThat(driver.root.readString("/volumes/a/data/d/f")).isEqualTo("text\n");
+    }
+
+    private void fillBehindADelegation() throws IOException {
+        driver.root.createFile("/volumes/a/data/large");
+        assertThat(shell("mkdir one/d; touch one/d/f; sync one/d")).isEmpty();
+        await().atMost(Duration.ofMinutes(1))
+                .until(() -> shell("touch one/d/f").isEmpty()
+                        && driver.root.leases().list().stream()
+                                .anyMatch(lease -> lease.delegation().isPresent()));
+        driver.root.truncate("/volumes/a/data/large", 1L << 30);
+        assertThat(shell("echo text >one/d/f")).isEmpty();
+        await().atMost(Duration.ofSeconds(20))
+                .until(() -> log.stream().anyMatch(line -> line.contains("an attempt to store changes")));
+    }
+
+    @Test
     void aPodThatWaitsForItsGroup_holdsUpNoOther() throws Exception {
         driver.expand("a", 1L << 40);
         driver.root.createDirectories("/volumes/a/data/slow/below");

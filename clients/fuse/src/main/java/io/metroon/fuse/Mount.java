@@ -313,6 +313,12 @@ public final class Mount {
         }
     }
 
+    /** Whether a full quota or disk keeps changes of a delegation from being stored. Then {@link #suspend} fails. */
+    public boolean waitsForRoom() {
+        Volume parts = volume;
+        return parts != null && parts.waitsForRoom();
+    }
+
     private void suspendWithin(Duration timeout) throws IOException, InterruptedException {
         Session serving = Objects.requireNonNull(session);
         Volume parts = Objects.requireNonNull(volume);

@@ -283,6 +283,11 @@ final class Volume {
         return Objects.requireNonNull(restartable).resume(threads, log);
     }
 
+    /** See {@link Mount#waitsForRoom}. */
+    boolean waitsForRoom() {
+        return delegations != null && delegations.waitsForRoom();
+    }
+
     /** See {@link Restartable#prepare}. */
     void prepareToSuspend() {
         Objects.requireNonNull(restartable).prepare();

@@ -266,6 +266,11 @@ public final class Delegations {
         }
     }
 
+    /** Whether a full quota or disk keeps changes from being stored, so that {@link #giveBackAll} would fail. */
+    public boolean waitsForRoom() {
+        return journal.waitsForClusterRoom();
+    }
+
     /** Stores all changes, and makes all opens ordinary ones. No request may run. */
     public void giveBackAll() {
         pending.awaitEnd();

@@ -197,6 +197,10 @@ final class Journal {
         return empty;
     }
 
+    synchronized boolean waitsForClusterRoom() {
+        return noRoom != null;
+    }
+
     /** Fails while the cluster has no room for the transaction in flight. */
     synchronized void requireClusterRoom() {
         if (noRoom != null) {
