@@ -24,7 +24,7 @@ import java.util.stream.Stream;
  * buffered is stored afterwards. Clocks decide only when that happens: a wrong guess ends a living mount, but never lets two write.
  *
  * <p>A cluster without users has no tokens. There the {@link Heartbeat}s take their place, and a rival loses only its open files
- * at once. Its mount ends with its next beat.
+ * at once. Its mount ends with its next beat, unless the volume is free again by then: nothing records who has had it.
  *
  * @param label of the mount's token
  */

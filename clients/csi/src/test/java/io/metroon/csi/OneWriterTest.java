@@ -241,6 +241,28 @@ class OneWriterTest {
         }
     }
 
+    /** The limit that volumes.md states: nothing remembers a rival that has left. */
+    @Test
+    void withoutUsers_aWriterThatReturnsAfterItsRivalHasLeft_goesOn() throws Exception {
+        try (InMemoryNode open = InMemoryNode.start();
+                Clients clients = new Clients(() -> MetroonClient.builder().endpoints(open.url()), null)) {
+            open.client().blocking().createDirectories("/volumes/v/data");
+            Machine a = new Machine("a", clients, Duration.ZERO);
+            Machine b = new Machine("b", clients, Duration.ZERO);
+            a.publish("pod", Mode.SINGLE_NODE_WRITER);
+            a.fallSilent();
+            b.publish("pod", Mode.SINGLE_NODE_WRITER);
+            b.leave();
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> open.client().blocking().leases().list().isEmpty());
+            a.takeOver(Duration.ZERO);
+            int status = shell("touch a/pod/f").waitFor();
+            a.leave();
+            machines.clear();
+            assertThat(status).isZero();
+        }
+    }
+
     @Test
     void aMountOfTheEarlierRelease_isFencedOnlyOnceItHasHadAHeartbeat() throws Exception {
         Machine a = new Machine("a");
