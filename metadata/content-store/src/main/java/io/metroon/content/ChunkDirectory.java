@@ -287,17 +287,55 @@ public final class ChunkDirectory {
      * @throws ContentStoreException as {@link #readWhole}
      */
     public byte[] read(Chunk chunk, int offset, int length) throws IOException {
-        ChunkFormat.Span span = ChunkFormat.span(chunk, offset, length);
-        try (FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ)) {
+        boolean isSmall = length <= ChunkFormat.BLOCK_BYTES && length <= chunk.length() / 16;
+        FileChannel channel = isSmall ? OpenChunks.OF_PROCESS.take(root, chunk) : null;
+        if (channel != null) {
+            try {
+                return read(chunk, offset, length, channel, true);
+            } catch (IOException maybeReplaced) {
+                // Only the file that has the name now can be called damaged.
+            }
+        }
+        try {
+            return read(chunk, offset, length, openOfItsLength(chunk), isSmall);
+        } catch (IOException e) {
+            throw unreadable(chunk, e);
+        }
+    }
+
+    private FileChannel openOfItsLength(Chunk chunk) throws IOException {
+        FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ);
+        try {
             if (channel.size() != ChunkFormat.fileBytes(chunk.length())) {
                 throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file has the wrong length");
             }
+            return channel;
+        } catch (IOException e) {
+            OpenChunks.close(channel);
+            throw e;
+        }
+    }
+
+    /** Closes the file, unless the read succeeds and the file is to be kept. */
+    private byte[] read(Chunk chunk, int offset, int length, FileChannel channel, boolean keeps) throws IOException {
+        boolean kept = false;
+        try {
+            ChunkFormat.Span span = ChunkFormat.span(chunk, offset, length);
             ByteBuffer blocks = span.bytes() <= BUFFER.get().capacity()
                     ? BUFFER.get().clear().limit(span.bytes())
                     : ByteBuffer.allocate(span.bytes());
-            return ChunkFormat.decode(chunk, offset, length, read(channel, span.position(), blocks));
-        } catch (IOException e) {
-            throw unreadable(chunk, e);
+            if (read(channel, span.position(), blocks).hasRemaining()) {
+                throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file was cut");
+            }
+            byte[] bytes = ChunkFormat.decode(chunk, offset, length, blocks);
+            kept = keeps;
+            return bytes;
+        } finally {
+            if (kept) {
+                OpenChunks.OF_PROCESS.offer(root, chunk, channel);
+            } else {
+                OpenChunks.close(channel);
+            }
         }
     }
 
@@ -351,6 +389,7 @@ public final class ChunkDirectory {
 
     /** Deletes a chunk, if it exists. Not synced: a chunk that reappears after a crash is swept again. */
     public boolean delete(Chunk chunk) throws IOException {
+        OpenChunks.close(OpenChunks.OF_PROCESS.take(root, chunk));
         boolean deleted = Files.deleteIfExists(path(chunk));
         unmark(chunk);
         return deleted;

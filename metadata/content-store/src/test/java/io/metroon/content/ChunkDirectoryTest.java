@@ -8,8 +8,10 @@ import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
@@ -127,6 +129,50 @@ class ChunkDirectoryTest {
         assertThat(directory.isSound(chunk)).isTrue();
 
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isBetween(1L, Chunk.BYTES_MAX / 8L);
+    }
+
+    @Test
+    void aFileThatStaysOpen_hidesNeitherDamage_norItsRepair_norItsDelete() throws IOException {
+        Chunk chunk = written(3 * BLOCK);
+        byte[] page = Arrays.copyOfRange(bytes(3 * BLOCK), BLOCK, BLOCK + 4096);
+        assertThat(directory.read(chunk, BLOCK, 4096)).isEqualTo(page);
+
+        Files.write(file(chunk), new byte[BLOCK]);
+        directory.write(chunk, bytes(3 * BLOCK));
+        assertThat(directory.read(chunk, BLOCK, 4096)).isEqualTo(page);
+        assertThat(directory.isKnownDamaged(chunk)).isFalse();
+
+        directory.delete(chunk);
+        fails(Kind.MISSING, () -> directory.read(chunk, BLOCK, 4096));
+
+        directory.write(chunk, bytes(3 * BLOCK));
+        assertThat(directory.read(chunk, BLOCK, 4096)).isEqualTo(page);
+        Files.write(file(chunk), new byte[BLOCK]);
+        fails(Kind.DAMAGED, () -> directory.read(chunk, BLOCK, 4096));
+    }
+
+    @Test
+    void openFiles_areBounded_andClosedInTime() throws IOException {
+        Chunk first = written(1);
+        Chunk second = written(2);
+        List<Runnable> timers = new ArrayList<>();
+        OpenChunks open = new OpenChunks(1, timers::add);
+        for (int round = 0; round < 2; round++) {
+            try (FileChannel kept = FileChannel.open(file(first));
+                    FileChannel surplus = FileChannel.open(file(second))) {
+                open.offer(temporary, first, kept);
+                open.offer(temporary, second, surplus);
+                assertThat(surplus.isOpen()).isFalse();
+                assertThat(open.take(temporary.resolve("other"), first)).isNull();
+                assertThat(open.take(temporary, first)).isSameAs(kept);
+                open.offer(temporary, first, kept);
+
+                assertThat(timers).hasSize(1);
+                timers.remove(0).run();
+                assertThat(kept.isOpen()).isFalse();
+                assertThat(open.take(temporary, first)).isNull();
+            }
+        }
     }
 
     @Test
