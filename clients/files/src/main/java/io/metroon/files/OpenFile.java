@@ -1,5 +1,6 @@
 package io.metroon.files;
 
+import io.metroon.client.Anchor;
 import io.metroon.client.Attributes;
 import io.metroon.client.CallingThread;
 import io.metroon.client.DataRanges;
@@ -49,7 +50,7 @@ public final class OpenFile implements AutoCloseable {
     private final long inode;
     private volatile Supplier<MetroonPath> location;
 
-    /** The path of the open while its last name may be a symlink: it has no anchor, and nobody has told where the file is. */
+    /** The path of an open without a handle, until somebody tells where the file is. Its last name may be a symlink. */
     private volatile @Nullable MetroonPath maybeLink;
 
     private volatile @Nullable OpenHandle handle;
@@ -81,7 +82,7 @@ public final class OpenFile implements AutoCloseable {
         this.created = opened != null && opened.answer().created();
         this.inode = file.known().inode();
         this.location = () -> path;
-        this.maybeLink = path.anchor() == null ? path : null;
+        this.maybeLink = opened == null ? path : null;
         this.untold = options.sole() ? null : files.losses.of(inode);
         this.handle = opened == null ? null : opened.handle();
     }
@@ -199,7 +200,9 @@ public final class OpenFile implements AutoCloseable {
     boolean resolveLink() {
         MetroonPath opened = maybeLink;
         try {
-            if (opened == null || calls.client.blocking().stat(opened, false).target() == null) {
+            if (opened == null
+                    || !hasFreeEnd(opened)
+                    || calls.client.blocking().stat(opened, false).target() == null) {
                 return false;
             }
             MetroonPath real = RealPaths.of(calls.client.blocking(), opened);
@@ -208,6 +211,16 @@ public final class OpenFile implements AutoCloseable {
         } catch (RefusedException gone) {
             return false;
         }
+    }
+
+    private static boolean hasFreeEnd(MetroonPath path) {
+        return path.anchor() == null
+                || (path.anchor() instanceof Anchor.Inode above
+                        && above.depth() < path.names().size());
+    }
+
+    boolean mayBeBehindLink() {
+        return maybeLink != null && handle == null;
     }
 
     /** Makes a call, and once more if it finds a symlink in its way, or for a lasting open that the lease has ended. */

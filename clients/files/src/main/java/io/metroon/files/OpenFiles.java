@@ -11,6 +11,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
+import io.metroon.client.RealPaths;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
@@ -31,7 +32,6 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -268,7 +268,7 @@ public final class OpenFiles implements AutoCloseable {
         int bytes = firstBytes;
         for (int replaced = 0; ; replaced++) {
             OpenFile open = openByPath(path, bytes, true);
-            if (path.isInSnapshot()) {
+            if (open.path().isInSnapshot()) {
                 return open;
             }
             open.makeLasting();
@@ -331,7 +331,21 @@ public final class OpenFiles implements AutoCloseable {
                     .toList();
             due.forEach(unheld::remove);
         }
-        List<CompletableFuture<?>> unused = hold(due);
+        CompletableFuture<?> unused = CompletableFuture.allOf(hold(due).toArray(CompletableFuture[]::new))
+                .whenComplete((held, failure) -> {
+                    if (failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE)) {
+                        holdPastLinks(
+                                due.stream().filter(OpenFile::mayBeBehindLink).toList());
+                    }
+                });
+    }
+
+    /** Resolving a symlink takes requests, for which neither the timer nor a thread of the client may wait. */
+    private static void holdPastLinks(List<OpenFile> opens) {
+        if (!opens.isEmpty()) {
+            CompletableFuture<?> unused =
+                    CompletableFuture.runAsync(() -> opens.forEach(open -> ifPossible(open::awaitHandle)));
+        }
     }
 
     /** Asks for the handles that these opens lack. Call it without the monitor. */
@@ -396,8 +410,23 @@ public final class OpenFiles implements AutoCloseable {
             Bytes first = Waits.repeatable(CallingThread.run(
                     () -> FileReader.fetch(calls.client, path, 0, keepsWhole ? room.bytes() : firstBytes)));
             disk.offer(first);
-            return addReader(path, first, keepsWhole, before);
+            return addReader(pastLinksIntoSnapshots(path, first.stat()), first, keepsWhole, before);
         }
+    }
+
+    /** A file that is older than the open one of its number may be in a snapshot, to which a symlink has led. Then they must not share their state. */
+    private MetroonPath pastLinksIntoSnapshots(MetroonPath path, Stat found) {
+        synchronized (calls.monitor) {
+            SharedFile open = byInode.get(found.inode());
+            if (open == null
+                    || open.known().version() <= found.version()
+                    || path.anchor() != null
+                    || path.isInSnapshot()) {
+                return path;
+            }
+        }
+        MetroonPath real = RealPaths.ofPossiblyMissing(calls.client.blocking(), path);
+        return real.isInSnapshot() ? real : path;
     }
 
     private OpenFile addReader(MetroonPath path, Bytes first, boolean keepsWhole, long before) {
@@ -571,15 +600,15 @@ public final class OpenFiles implements AutoCloseable {
     public void keep(long inode) {
         List<OpenFile> opens = opensOf(inode);
         if (opens.size() > 1) {
-            hold(opens).forEach(held -> awaitHandle(() -> held));
+            hold(opens).forEach(held -> ifPossible(() -> Waits.repeatable(held)));
         }
         // Some handles may have been on their way already.
-        opens.forEach(open -> awaitHandle(open::hold));
+        opens.forEach(open -> ifPossible(open::awaitHandle));
     }
 
-    private static void awaitHandle(Supplier<CompletableFuture<?>> held) {
+    private static void ifPossible(Runnable awaitHandle) {
         try {
-            Waits.repeatable(held.get());
+            awaitHandle.run();
         } catch (RefusedException closedOrStale) {
             // It could not be read anyway.
         }

@@ -1075,6 +1075,49 @@ class OpenFilesTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSmallFileBehindALink_getsItsHandle(boolean isKept) {
+        long inode = direct.putContent("/a", "small").inode();
+        direct.createSymlink("/link", "a");
+        try (OpenFile file = files.openLasting(MetroonPath.of("/link"), 5)) {
+            if (isKept) {
+                files.keep(inode);
+            } else {
+                eventually(() -> {
+                    nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+                    files.tick();
+                    return file.handle().isPresent();
+                });
+            }
+
+            assertThat(file.handle()).isPresent();
+        }
+    }
+
+    @Test
+    void aLinkBelowAnAnchor_leadsToALargeFile() {
+        direct.putContent(A, new byte[MIB]);
+        direct.createSymlink("/link", "a");
+        MetroonPath link = MetroonPath.ROOT.ofInode(direct.stat("/").inode()).resolve("link");
+        try (OpenFile file = files.openLasting(link, MIB)) {
+            assertThat(file.read(0, ByteBuffer.allocate(MIB))).isEqualTo(MIB);
+        }
+    }
+
+    @Test
+    void aLinkIntoASnapshot_doesNotShowTheOpenFileOfToday() {
+        direct.putContent("/a", "old");
+        direct.snapshots().create(MetroonPath.ROOT, Octets.of("s"), false);
+        direct.createSymlink("/link", ".snapshot/s/a");
+        direct.write(A, 0, "newer".getBytes(UTF_8));
+        try (OpenFile today = files.open(A, OpenOptions.READ);
+                OpenFile earlier = files.openLasting(MetroonPath.of("/link"), 3)) {
+            assertThat(today.stat().size()).isEqualTo(5);
+            assertThat(earlier.stat().size()).isEqualTo(3);
+        }
+    }
+
     @Test
     void appendWhoseReplyIsLost_landsOnce() {
         try (OpenFile mine = files.open(A, CREATE);

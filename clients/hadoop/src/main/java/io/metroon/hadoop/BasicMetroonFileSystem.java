@@ -294,7 +294,7 @@ public sealed class BasicMetroonFileSystem extends FileSystem permits MetroonFil
     public FSDataInputStream open(PathHandle handle, int bufferSize) throws IOException {
         MetroonPathHandle reference = MetroonPathHandle.of(handle);
         requireOpen();
-        return reading(shared.read(() -> reference.open(shared.files)));
+        return reading(shared.read(() -> reference.open(shared.files, shared.client)));
     }
 
     /** The stream refers to this file system, and so keeps the client open. Programs forget to close streams, which HDFS forgives. */

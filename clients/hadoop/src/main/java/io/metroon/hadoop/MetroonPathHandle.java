@@ -1,7 +1,9 @@
 package io.metroon.hadoop;
 
+import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.RealPaths;
 import io.metroon.client.RefusedException;
 import io.metroon.files.OpenFiles;
 import java.io.IOException;
@@ -42,10 +44,10 @@ record MetroonPathHandle(String path, long inode, long contentVersion) implement
                 .flip();
     }
 
-    ReadableFile open(OpenFiles files) throws IOException {
+    ReadableFile open(OpenFiles files, BlockingMetroonClient client) throws IOException {
         ReadableFile file;
         try {
-            file = ReadableFile.open(files, MetroonPath.of(path).ofInode(inode));
+            file = openPastLink(files, client);
         } catch (RefusedException refused) {
             if (refused.is(ErrorCode.ESTALE) || refused.is(ErrorCode.EINVAL)) {
                 throw new InvalidPathHandleException(path + " was moved, replaced or deleted", refused);
@@ -57,5 +59,19 @@ record MetroonPathHandle(String path, long inode, long contentVersion) implement
             throw new InvalidPathHandleException(path + " has changed");
         }
         return file;
+    }
+
+    /** The status of a symlink has the link's path and its target's inode, and an anchor doesn't follow a symlink at the end. */
+    private ReadableFile openPastLink(OpenFiles files, BlockingMetroonClient client) {
+        MetroonPath named = MetroonPath.of(path);
+        try {
+            return ReadableFile.open(files, named.ofInode(inode));
+        } catch (RefusedException refused) {
+            MetroonPath real = refused.is(ErrorCode.ESTALE) ? RealPaths.ofPossiblyMissing(client, named) : named;
+            if (real.equals(named)) {
+                throw refused;
+            }
+            return ReadableFile.open(files, real.ofInode(inode));
+        }
     }
 }

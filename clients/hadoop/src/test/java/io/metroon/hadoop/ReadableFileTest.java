@@ -17,6 +17,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.apache.hadoop.fs.InvalidPathHandleException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -70,6 +71,21 @@ class ReadableFileTest {
 
             assertThat(file.read(0, ByteBuffer.allocate(BYTES))).isEqualTo(BYTES);
         }
+    }
+
+    @Test
+    void thePathHandleOfALink_opensItsTarget_untilThatIsReplaced() throws IOException {
+        long inode = direct.putContent(FILE, new byte[BYTES]).inode();
+        direct.createSymlink(OTHER, Octets.of("f"));
+        MetroonPathHandle handle = new MetroonPathHandle("/other", inode, MetroonPathHandle.ANY);
+        try (ReadableFile file = handle.open(files, direct)) {
+            assertThat(file.stat.size()).isEqualTo(BYTES);
+        }
+
+        direct.delete(FILE, false);
+        assertThatThrownBy(() -> handle.open(files, direct)).isInstanceOf(InvalidPathHandleException.class);
+        direct.putContent(FILE, new byte[BYTES]);
+        assertThatThrownBy(() -> handle.open(files, direct)).isInstanceOf(InvalidPathHandleException.class);
     }
 
     @Test
