@@ -304,13 +304,22 @@ class NodeTest {
         } finally {
             doomed.destroyForcibly().waitFor();
             takeOver();
+        }
+        try {
+            // The writer may still learn of its loss, and then go on beside a second mount.
+            publish("two", false, "");
+            assertThat(shell("touch two/g")).contains("Read-only");
+        } finally {
             pod.getOutputStream().close();
         }
         pod.waitFor();
         assertThat(shell("touch one/g")).contains("Read-only");
 
-        publish("two", false, "");
-        assertThat(shell("touch two/g")).isEmpty();
+        // The kernel releases the writer's file in the background.
+        await().pollInSameThread().atMost(Duration.ofMinutes(1)).untilAsserted(() -> {
+            publish("two", false, "");
+            assertThat(shell("touch two/g")).isEmpty();
+        });
         assertThat(shell("touch one/_SUCCESS")).contains("Read-only");
     }
 

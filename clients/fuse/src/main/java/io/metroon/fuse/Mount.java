@@ -452,7 +452,7 @@ public final class Mount {
         return ended.isDone() && !ended.isCompletedExceptionally() && !suspended;
     }
 
-    /** Whether it is read-only because a crash has lost writes of which no program was told. That outlasts the programs that wrote. */
+    /** Whether it is read-only because a crash has lost writes, and their program has closed the file without being told. */
     public boolean isReadOnlyAfterCrash() {
         Volume parts = volume;
         return parts != null && parts.isReadOnlyAfterCrash();

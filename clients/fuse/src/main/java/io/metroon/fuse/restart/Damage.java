@@ -107,14 +107,17 @@ final class Damage {
         }
     }
 
-    /** Unlike a lost lock, this keeps the mount read-only after the program has ended. */
-    boolean hasUntoldLoss() {
-        return !marks.isEmpty() && marks.values().stream().anyMatch(all -> (all & UNTOLD) != 0);
+    /** Whether a loss keeps the mount read-only, and none of these descriptors is left through which a program could learn of it. */
+    boolean hasAbandonedLoss(Collection<Descriptor> open) {
+        return marks.keySet().stream()
+                .anyMatch(node -> has(node, UNTOLD)
+                        && open.stream().noneMatch(one -> one.node == node && one.has(Descriptor.BROKEN)));
     }
 
     /** Precedes a change. */
     void requireWritable() {
-        if (!withoutLock.isEmpty() || hasUntoldLoss()) {
+        if (!withoutLock.isEmpty()
+                || (!marks.isEmpty() && marks.values().stream().anyMatch(all -> (all & UNTOLD) != 0))) {
             throw Errno.EROFS.exception();
         }
     }

@@ -86,6 +86,10 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                         this::recordClaimByte);
     }
 
+    boolean hasAbandonedLoss() {
+        return damage.hasAbandonedLoss(open.values());
+    }
+
     private void recordClaimByte() {
         state.put(
                 SharedState.Kind.CLAIM_BYTE,

@@ -135,9 +135,9 @@ public final class Restartable extends Forwarding<Caller> {
         return !expiry.isDone();
     }
 
-    /** Whether the mount is read-only because a crash has lost writes of which no program was told. */
+    /** Whether the mount is read-only because a crash has lost writes, and their program has closed the file without being told. */
     public boolean isReadOnlyAfterCrash() {
-        return files.damage.hasUntoldLoss();
+        return files.hasAbandonedLoss();
     }
 
     /** To be called every second. */
