@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
@@ -92,6 +93,9 @@ public final class OpenFiles implements AutoCloseable {
     private final Set<SharedFile> sole = new HashSet<>();
     /** The files that may have buffered bytes, and since when. */
     private final Map<SharedFile, Long> buffering = new LinkedHashMap<>();
+
+    /** Resolving a symlink takes requests, for which neither the timer nor a thread of the client may wait. */
+    private final Executor links = timer();
 
     /**
      * The last invalidation of the inodes with each hash, by its number. It may have come between the answer to an open and the moment
@@ -334,17 +338,20 @@ public final class OpenFiles implements AutoCloseable {
         CompletableFuture<?> unused = CompletableFuture.allOf(hold(due).toArray(CompletableFuture[]::new))
                 .whenComplete((held, failure) -> {
                     if (failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE)) {
-                        holdPastLinks(
-                                due.stream().filter(OpenFile::mayBeBehindLink).toList());
+                        due.stream()
+                                .filter(OpenFile::mayBeBehindLink)
+                                .forEach(open -> links.execute(() -> holdPastLink(open)));
                     }
                 });
     }
 
-    /** Resolving a symlink takes requests, for which neither the timer nor a thread of the client may wait. */
-    private static void holdPastLinks(List<OpenFile> opens) {
-        if (!opens.isEmpty()) {
-            CompletableFuture<?> unused =
-                    CompletableFuture.runAsync(() -> opens.forEach(open -> ifPossible(open::awaitHandle)));
+    private static void holdPastLink(OpenFile open) {
+        try {
+            if (open.resolveLink()) {
+                open.awaitHandle();
+            }
+        } catch (MetroonException failed) {
+            // It has all its bytes, and a call that needs the handle asks again.
         }
     }
 
@@ -425,8 +432,12 @@ public final class OpenFiles implements AutoCloseable {
                 return path;
             }
         }
-        MetroonPath real = RealPaths.ofPossiblyMissing(calls.client.blocking(), path);
-        return real.isInSnapshot() ? real : path;
+        try {
+            MetroonPath real = RealPaths.of(calls.client.blocking(), path);
+            return real.isInSnapshot() ? real : path;
+        } catch (RefusedException changedSinceTheOpen) {
+            return path;
+        }
     }
 
     private OpenFile addReader(MetroonPath path, Bytes first, boolean keepsWhole, long before) {

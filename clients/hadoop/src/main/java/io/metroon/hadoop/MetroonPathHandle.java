@@ -67,11 +67,19 @@ record MetroonPathHandle(String path, long inode, long contentVersion) implement
         try {
             return ReadableFile.open(files, named.ofInode(inode));
         } catch (RefusedException refused) {
-            MetroonPath real = refused.is(ErrorCode.ESTALE) ? RealPaths.ofPossiblyMissing(client, named) : named;
+            MetroonPath real = refused.is(ErrorCode.ESTALE) ? resolved(client, named) : named;
             if (real.equals(named)) {
                 throw refused;
             }
             return ReadableFile.open(files, real.ofInode(inode));
+        }
+    }
+
+    private static MetroonPath resolved(BlockingMetroonClient client, MetroonPath named) {
+        try {
+            return RealPaths.of(client, named);
+        } catch (RefusedException leadsNowhere) {
+            return named;
         }
     }
 }

@@ -86,6 +86,8 @@ class ReadableFileTest {
         assertThatThrownBy(() -> handle.open(files, direct)).isInstanceOf(InvalidPathHandleException.class);
         direct.putContent(FILE, new byte[BYTES]);
         assertThatThrownBy(() -> handle.open(files, direct)).isInstanceOf(InvalidPathHandleException.class);
+        assertThatThrownBy(() -> new MetroonPathHandle("/f/below", inode, MetroonPathHandle.ANY).open(files, direct))
+                .isInstanceOf(InvalidPathHandleException.class);
     }
 
     @Test
