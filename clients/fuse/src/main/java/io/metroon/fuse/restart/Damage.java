@@ -111,7 +111,8 @@ final class Damage {
     boolean hasAbandonedLoss(Collection<Descriptor> open) {
         return marks.keySet().stream()
                 .anyMatch(node -> has(node, UNTOLD)
-                        && open.stream().noneMatch(one -> one.node == node && one.has(Descriptor.BROKEN)));
+                        && open.stream()
+                                .noneMatch(one -> one.node == node && one.isWriter() && one.has(Descriptor.BROKEN)));
     }
 
     /** Precedes a change. */
