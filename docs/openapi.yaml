@@ -2917,6 +2917,7 @@ components:
         major: {type: integer, description: Of a device}
         minor: {type: integer, description: Of a device}
         holeBytes: {type: integer, description: "How many bytes of the size are holes; absent for 0"}
+        linkedIntoSnapshot: {type: boolean, description: "For a stat or a read: a symlink has led into a snapshot that the path doesn't name; absent for false"}
         content:
           type: string
           enum: [absent]

@@ -272,7 +272,7 @@ public final class OpenFiles implements AutoCloseable {
         int bytes = firstBytes;
         for (int replaced = 0; ; replaced++) {
             OpenFile open = openByPath(path, bytes, true);
-            if (open.path().isInSnapshot()) {
+            if (open.stat().isInSnapshot()) {
                 return open;
             }
             open.makeLasting();
@@ -421,16 +421,10 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    /** A file that is older than the open one of its number may be in a snapshot, to which a symlink has led. Then they must not share their state. */
+    /** The open stays in its snapshot when the symlink is pointed at a later one. */
     private MetroonPath pastLinksIntoSnapshots(MetroonPath path, Stat found) {
-        synchronized (calls.monitor) {
-            SharedFile open = byInode.get(found.inode());
-            if (open == null
-                    || open.known().version() <= found.version()
-                    || path.anchor() != null
-                    || path.isInSnapshot()) {
-                return path;
-            }
+        if (!found.linkedIntoSnapshot()) {
+            return path;
         }
         try {
             MetroonPath real = RealPaths.of(calls.client.blocking(), path);
@@ -451,7 +445,7 @@ public final class OpenFiles implements AutoCloseable {
                 boolean unused = file.cache.add(block);
             }
             OpenFile open = add(file, path, OpenOptions.READ, null, before);
-            if (keepsWhole && !path.isInSnapshot()) {
+            if (keepsWhole && !first.stat().isInSnapshot()) {
                 open.disk.keep();
             }
             if (keepsWhole
@@ -514,7 +508,7 @@ public final class OpenFiles implements AutoCloseable {
 
     private SharedFile shared(MetroonPath path, Stat stat) {
         // A file in a snapshot shows the number of the live one.
-        if (path.isInSnapshot()) {
+        if (path.isInSnapshot() || stat.linkedIntoSnapshot()) {
             return newFile(stat, true);
         }
         SharedFile file = byInode.computeIfAbsent(stat.inode(), inode -> newFile(stat, false));

@@ -1119,6 +1119,21 @@ class OpenFilesTest {
     }
 
     @Test
+    void aFileOpenedThroughALinkIntoASnapshot_keepsItsBytesWhenTodaysFileIsWritten() {
+        direct.putContent("/a", "old");
+        direct.snapshots().create(MetroonPath.ROOT, Octets.of("s"), false);
+        direct.createSymlink("/latest", ".snapshot/s");
+        try (OpenFile earlier = files.open(MetroonPath.of("/latest/a"), OpenOptions.READ);
+                OpenFile today = files.open(A, OpenOptions.WRITE)) {
+            today.write(0, text("newer"));
+            ByteBuffer read = ByteBuffer.allocate(9);
+
+            assertThat(earlier.read(0, read)).isEqualTo(3);
+            assertThat(read.flip()).isEqualTo(text("old"));
+        }
+    }
+
+    @Test
     void appendWhoseReplyIsLost_landsOnce() {
         try (OpenFile mine = files.open(A, CREATE);
                 OpenFile theirs = others.open(A, OpenOptions.WRITE)) {

@@ -43,7 +43,7 @@ final class ReadableFile implements Closeable {
             int unused = file.read(0, whole);
             whole.flip();
             file.close();
-        } else if (!path.isInSnapshot()) {
+        } else if (!stat.isInSnapshot()) {
             hold(file);
         }
     }

@@ -67,7 +67,7 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
             if (clearings == before
                     && answer.revision() >= revision
                     && stat.type() == EntryType.FILE
-                    && !path.isInSnapshot()) {
+                    && !stat.isInSnapshot()) {
                 put(path, stat, now);
             }
         }

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param layout opaque block map of an external storage system; null if there is none
  * @param device of a device: the major number in the upper 32 bits, the minor number in the lower; otherwise 0
  * @param holeBytes how many bytes of the size are holes, which read as zeros and take no space
+ * @param linkedIntoSnapshot whether a symlink has led into a snapshot that the path doesn't name. Told for a stat or a read, from feature level 14 on
  */
 public record Stat(
         MetroonPath path,
@@ -48,7 +49,52 @@ public record Stat(
         Map<String, Octets> xattrs,
         @Nullable Octets layout,
         long device,
-        long holeBytes) {
+        long holeBytes,
+        boolean linkedIntoSnapshot) {
+    /** The attributes of an entry to which no symlink has led into a snapshot. */
+    public Stat(
+            MetroonPath path,
+            long inode,
+            EntryType type,
+            long size,
+            int mode,
+            String owner,
+            String group,
+            Instant atime,
+            Instant mtime,
+            Instant ctime,
+            long version,
+            long contentVersion,
+            int nlink,
+            boolean contentAbsent,
+            @Nullable Octets target,
+            Map<String, Octets> xattrs,
+            @Nullable Octets layout,
+            long device,
+            long holeBytes) {
+        this(
+                path,
+                inode,
+                type,
+                size,
+                mode,
+                owner,
+                group,
+                atime,
+                mtime,
+                ctime,
+                version,
+                contentVersion,
+                nlink,
+                contentAbsent,
+                target,
+                xattrs,
+                layout,
+                device,
+                holeBytes,
+                false);
+    }
+
     /** The attributes of an entry that is no device and has no holes. */
     public Stat(
             MetroonPath path,
@@ -100,6 +146,11 @@ public record Stat(
         return type == EntryType.SYMLINK;
     }
 
+    /** Whether it is in a snapshot, where it shows the inode number of the live entry. */
+    public boolean isInSnapshot() {
+        return linkedIntoSnapshot || path.isInSnapshot();
+    }
+
     /** The entity tag of the entry in this state, for {@link Precondition}. */
     public String etag() {
         return "\"" + inode + "-" + version + "\"";
@@ -133,7 +184,8 @@ public record Stat(
                 newXattrs.isEmpty() ? Map.of() : newXattrs,
                 set.layout() == null ? layout : set.layout().value(),
                 device,
-                newHoleBytes);
+                newHoleBytes,
+                linkedIntoSnapshot);
     }
 
     private static Instant time(@Nullable Instant set, Instant before, Instant now) {

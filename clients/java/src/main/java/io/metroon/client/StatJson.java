@@ -56,7 +56,8 @@ final class StatJson {
                 xattrs(json.path("xattrs")),
                 base64(json.path("layout")),
                 json.path("major").asLong() << Integer.SIZE | json.path("minor").asLong(),
-                json.path("holeBytes").asLong());
+                json.path("holeBytes").asLong(),
+                json.path("linkedIntoSnapshot").asBoolean());
     }
 
     /** The time in a field; the epoch if it is missing. */

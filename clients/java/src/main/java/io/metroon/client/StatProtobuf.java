@@ -39,6 +39,7 @@ final class StatProtobuf {
     private long contentVersion;
     private int nlink;
     private boolean contentAbsent;
+    private boolean linkedIntoSnapshot;
     private @Nullable Octets target;
     private Map<String, Octets> xattrs = Map.of();
     private @Nullable Octets layout;
@@ -106,6 +107,7 @@ final class StatProtobuf {
         contentVersion = 0;
         nlink = 0;
         contentAbsent = false;
+        linkedIntoSnapshot = false;
         target = null;
         xattrs = Map.of();
         layout = null;
@@ -151,7 +153,8 @@ final class StatProtobuf {
                 xattrs.isEmpty() ? xattrs : Map.copyOf(xattrs),
                 layout,
                 device,
-                holeBytes);
+                holeBytes,
+                linkedIntoSnapshot);
     }
 
     private void readFields() {
@@ -164,6 +167,7 @@ final class StatProtobuf {
                 case StatMessage.SPECIAL_FIELD_NUMBER -> special = (int) in.number();
                 case StatMessage.DEVICE_FIELD_NUMBER -> device = in.number();
                 case StatMessage.HOLE_BYTES_FIELD_NUMBER -> holeBytes = in.number();
+                case StatMessage.LINKED_INTO_SNAPSHOT_FIELD_NUMBER -> linkedIntoSnapshot = in.number() != 0;
                 case StatMessage.SIZE_FIELD_NUMBER -> size = in.number();
                 case StatMessage.MODE_FIELD_NUMBER -> mode = (int) in.number();
                 case StatMessage.OWNER_FIELD_NUMBER -> owner = recentOwner = in.text(recentOwner);

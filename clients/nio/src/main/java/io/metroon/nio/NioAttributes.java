@@ -86,7 +86,7 @@ record NioAttributes(Stat stat) implements PosixFileAttributes {
     /** A snapshot shows the inode numbers of the live entries, so its entries have no key. */
     @Override
     public @Nullable Object fileKey() {
-        return stat.path().isInSnapshot() ? null : stat.inode();
+        return stat.isInSnapshot() ? null : stat.inode();
     }
 
     @Override

@@ -173,7 +173,7 @@ final class NioFileSystem extends FileSystem {
     Stat stat(NioPath path, boolean follow) throws IOException {
         return call(path, at -> {
             Stat stat = cluster().stat(at, follow);
-            return at.isInSnapshot() ? stat : files.settle(stat);
+            return stat.isInSnapshot() ? stat : files.settle(stat);
         });
     }
 

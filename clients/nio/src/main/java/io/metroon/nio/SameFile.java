@@ -21,7 +21,7 @@ final class SameFile {
             return false;
         }
         // A snapshot shows the numbers of the live entries.
-        if ((first.path().isInSnapshot() || second.path().isInSnapshot())
+        if ((first.isInSnapshot() || second.isInSnapshot())
                 && !first.path().equals(second.path())
                 && (first.isSymlink() || !realNames(one).equals(realNames(other)))) {
             return false;

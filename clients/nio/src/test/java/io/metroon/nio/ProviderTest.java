@@ -365,6 +365,25 @@ class ProviderTest {
     }
 
     @Test
+    void aFileBehindALinkIntoASnapshot_isNotTakenForTheLiveOne() throws IOException {
+        Path file = Files.writeString(Files.createDirectory(here.getPath("/d")).resolve("f"), "old");
+        node.client().blocking().snapshots().create(MetroonPath.of("/d"), Octets.of("s"), false);
+        Path earlier = Files.createSymbolicLink(here.getPath("/latest"), here.getPath("d/.snapshot/s"))
+                .resolve("f");
+        Files.writeString(file, "newer");
+
+        assertThat(Files.isSameFile(earlier, file)).isFalse();
+        assertThat(Files.isSameFile(earlier, here.getPath("/d/.snapshot/s/f"))).isTrue();
+        assertThat(Files.mismatch(earlier, file)).isZero();
+        assertThat(Files.getAttribute(earlier, "fileKey")).isNull();
+        try (FileChannel open = FileChannel.open(file)) {
+            assertThat(List.of(Files.size(earlier), open.size())).containsExactly(3L, 5L);
+        }
+        Files.copy(earlier, file, StandardCopyOption.REPLACE_EXISTING);
+        assertThat(Files.readString(file)).isEqualTo("old");
+    }
+
+    @Test
     void aGatheringAppendThatFails_leavesItsBuffersForTheNextTry() throws IOException {
         Path file = Files.createFile(Files.createDirectory(here.getPath("/d")).resolve("f"));
         Quota.Directory directory = new Quota.Directory(MetroonPath.of("/d"));

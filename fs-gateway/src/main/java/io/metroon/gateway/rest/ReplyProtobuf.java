@@ -138,6 +138,7 @@ final class ReplyProtobuf {
             out.number(StatMessage.DEVICE_FIELD_NUMBER, stat.device());
         }
         out.number(StatMessage.HOLE_BYTES_FIELD_NUMBER, stat.holeBytes());
+        out.bool(StatMessage.LINKED_INTO_SNAPSHOT_FIELD_NUMBER, stat.linkedIntoSnapshot());
     }
 
     private static int type(EntryType type) {

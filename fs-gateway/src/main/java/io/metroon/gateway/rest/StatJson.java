@@ -57,6 +57,9 @@ final class StatJson {
             json.writeNumberField("major", stat.device() >>> Integer.SIZE);
             json.writeNumberField("minor", Integer.toUnsignedLong((int) stat.device()));
         }
+        if (stat.linkedIntoSnapshot()) {
+            json.writeBooleanField("linkedIntoSnapshot", true);
+        }
         if (stat.holeBytes() != 0) {
             json.writeNumberField("holeBytes", stat.holeBytes());
         }

@@ -65,6 +65,9 @@ public final class ReplyCodec {
     /** Added to the code of the type in a stat with a device number or holes. */
     private static final int EXTENDED = 0x80;
 
+    /** Added to it in a stat that a symlink has led into a snapshot. */
+    private static final int LINKED = 0x40;
+
     private ReplyCodec() {}
 
     /**
@@ -283,7 +286,7 @@ public final class ReplyCodec {
         stat.path().write(bytes);
         boolean extended = stat.device() != 0 || stat.holeBytes() != 0;
         bytes.int64(stat.inode())
-                .int8(stat.type().code() | (extended ? EXTENDED : 0))
+                .int8(stat.type().code() | (extended ? EXTENDED : 0) | (stat.linkedIntoSnapshot() ? LINKED : 0))
                 .int64(stat.size())
                 .int16(stat.mode());
         bytes.string(stat.owner()).string(stat.group());
@@ -306,7 +309,7 @@ public final class ReplyCodec {
         return new Stat(
                 path,
                 inode,
-                EntryType.ofCode(type & ~EXTENDED),
+                EntryType.ofCode(type & ~(EXTENDED | LINKED)),
                 in.int64(),
                 in.int16(),
                 in.string(),
@@ -322,7 +325,8 @@ public final class ReplyCodec {
                 readXattrs(in),
                 in.optionalBytes(),
                 extended ? in.varint() : 0,
-                extended ? in.varint() : 0);
+                extended ? in.varint() : 0,
+                (type & LINKED) != 0);
     }
 
     private static int code(ContentState content) {

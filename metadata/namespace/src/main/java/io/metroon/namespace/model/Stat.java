@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param layout opaque block map, absent when none
  * @param device the major number of a device times 2^32, plus its minor number; otherwise 0
  * @param holeBytes how much of the size is in holes, which take no space
+ * @param linkedIntoSnapshot whether it is in a snapshot although its path doesn't show that; set only for a stat or a read
  */
 public record Stat(
         FilePath path,
@@ -43,11 +44,56 @@ public record Stat(
         Map<String, byte[]> xattrs,
         byte @Nullable [] layout,
         long device,
-        long holeBytes) {
+        long holeBytes,
+        boolean linkedIntoSnapshot) {
 
     /** Packs the extended attributes if there are many. */
     public Stat {
         xattrs = PackedXattrs.ifMany(xattrs);
+    }
+
+    /** The attributes of an entry to which no symlink has led into a snapshot. */
+    public Stat(
+            FilePath path,
+            long inode,
+            EntryType type,
+            long size,
+            int mode,
+            String owner,
+            String group,
+            long atimeNanos,
+            long mtimeNanos,
+            long ctimeNanos,
+            long version,
+            long contentVersion,
+            int nlink,
+            ContentState content,
+            byte @Nullable [] target,
+            Map<String, byte[]> xattrs,
+            byte @Nullable [] layout,
+            long device,
+            long holeBytes) {
+        this(
+                path,
+                inode,
+                type,
+                size,
+                mode,
+                owner,
+                group,
+                atimeNanos,
+                mtimeNanos,
+                ctimeNanos,
+                version,
+                contentVersion,
+                nlink,
+                content,
+                target,
+                xattrs,
+                layout,
+                device,
+                holeBytes,
+                false);
     }
 
     /** The attributes of an inode that is no device and has no holes. */
@@ -89,6 +135,31 @@ public record Stat(
                 layout,
                 0,
                 0);
+    }
+
+    /** The same, reached through a symlink into a snapshot. */
+    public Stat asLinkedIntoSnapshot() {
+        return new Stat(
+                path,
+                inode,
+                type,
+                size,
+                mode,
+                owner,
+                group,
+                atimeNanos,
+                mtimeNanos,
+                ctimeNanos,
+                version,
+                contentVersion,
+                nlink,
+                content,
+                target,
+                xattrs,
+                layout,
+                device,
+                holeBytes,
+                true);
     }
 
     /** Where a file's bytes are. */

@@ -107,13 +107,13 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
         if (getStat.mustBeDirectory()) {
             Checks.requireDirectory(found.place());
         }
-        return new Reply.Stated(found.tree().stat(getStat.path(), found.inode()), false);
+        return new Reply.Stated(found.stat(getStat.path(), found.inode()), false);
     }
 
     private Reply handle(Query.GetContent getContent) {
         PathWalk.Found found = findReadable(getContent.path());
         Inode file = found.inode();
-        Stat stat = found.tree().stat(getContent.path(), file);
+        Stat stat = found.stat(getContent.path(), file);
         // With its bytes, as a small file that was written whole: a second query could find it changed.
         byte[] small = file.isChunked() && file.size() <= PackPlan.INLINE_BYTES_MAX && tree.has(Feature.SMALL_WRITES)
                 ? ExtentReader.inline(tree.view(), file.chunks())
@@ -142,7 +142,7 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
         } else {
             extent = new Reply.Extent(List.of(new Piece.Bytes(0, found.tree().content(file)).within(from, to)), to);
         }
-        return new Reply.Range(found.tree().stat(range.path(), file), extent);
+        return new Reply.Range(found.stat(range.path(), file), extent);
     }
 
     private Reply handle(Query.GetWriter asked) {

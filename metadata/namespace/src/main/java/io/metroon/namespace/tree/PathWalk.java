@@ -1,5 +1,6 @@
 package io.metroon.namespace.tree;
 
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
@@ -7,6 +8,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.store.View;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -92,6 +94,15 @@ public final class PathWalk {
 
         public boolean isInSnapshot() {
             return tree != tree.today();
+        }
+
+        /** The attributes of the entry, which must exist. A snapshot shows the live numbers, so they tell if only a symlink has led there. */
+        public Stat stat(FilePath path, Inode entry) {
+            Stat stat = tree.stat(path, entry);
+            boolean linked = isInSnapshot()
+                    && tree.today().has(Feature.SNAPSHOT_LINKS)
+                    && path.names().stream().noneMatch(name -> Arrays.equals(name.bytes(), SNAPSHOTS));
+            return linked ? stat.asLinkedIntoSnapshot() : stat;
         }
     }
 

@@ -92,7 +92,7 @@ record VersionLocks(Tree tree, long top) {
                 : new VersionLock(mode, retention.atLeast(old), lock.held(), lock.also());
     }
 
-    /** Whether the far end of a retention that the bound has ended would meet the later start of the other, from which the bound counts anew. */
+    /** Whether the far end of a retention that the bound has ended would meet the later start of the other, from which the bound counts again. */
     private boolean mergingRenews(RetentionLock one, RetentionLock other) {
         RetentionLock merged = one.atLeast(other);
         return !merged.equals(one)
