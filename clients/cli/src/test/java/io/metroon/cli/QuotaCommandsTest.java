@@ -7,6 +7,8 @@ import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Octets;
 import io.metroon.embedded.InMemoryNode;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Map;
@@ -14,6 +16,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code quota}, and what {@code du} and {@code find} get from the server. */
@@ -51,6 +55,21 @@ class QuotaCommandsTest {
     private String refusal(String... args) {
         assertThat(run(args)).isNotEqualTo(ExitCode.DONE);
         return metroon.err();
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+    void anImportThatFillsAQuota_endsWithThatCause_andCanBeContinued() throws IOException {
+        Path source = Files.createDirectory(home.resolve("source"));
+        for (int i = 0; i < 2_000; i++) {
+            Files.createFile(source.resolve("f" + i));
+        }
+        done("quota", "set", "/p", "--files", "150");
+
+        assertThat(refusal("import", source.toString(), "/p/in")).contains("EDQUOT");
+
+        done("quota", "set", "/p", "--files", "3000");
+        assertThat(done("import", source.toString(), "/p/in")).contains("2,001 entries");
     }
 
     @Test

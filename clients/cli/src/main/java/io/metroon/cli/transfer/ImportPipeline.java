@@ -122,8 +122,7 @@ final class ImportPipeline {
         parentInBatch = Optional.empty();
         bytes = 0;
         entries = 0;
-        places.acquireUninterruptibly();
-        throwFatal();
+        takePlace();
         client.batch(sent)
                 .whenComplete((outcomes, failure) -> {
                     settle(sent, outcomes, failure);
@@ -196,8 +195,7 @@ final class ImportPipeline {
             Upload file,
             Supplier<CompletableFuture<?>> first,
             Function<Operation, CompletableFuture<?>> setAttributes) {
-        places.acquireUninterruptibly();
-        throwFatal();
+        takePlace();
         first.get()
                 .thenCompose(parent -> client.putContent(
                         file.path(), ContentSource.of(file.local().path())))
@@ -252,7 +250,17 @@ final class ImportPipeline {
         throwFatal();
     }
 
-    private void throwFatal() {
+    /** Waits until another request may be sent. None may after a fatal failure. */
+    private void takePlace() {
+        places.acquireUninterruptibly();
+        if (fatal.get() != null) {
+            places.release();
+            throwFatal();
+        }
+    }
+
+    /** Throws the failure that ends the whole import, if there was one. */
+    void throwFatal() {
         RuntimeException failure = fatal.get();
         if (failure != null) {
             throw failure;

@@ -222,6 +222,7 @@ public final class ImportRun {
                 name(importer, local, path, earlier(there, path, local.type()));
             }
         } catch (IOException | RefusedException refused) {
+            pipeline.throwFatal();
             tally.fail(ErrorReporter.sentence(refused));
         }
     }
