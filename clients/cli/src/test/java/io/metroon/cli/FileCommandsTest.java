@@ -4,15 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.cli.console.Arguments;
 import io.metroon.cli.console.ExitCode;
+import io.metroon.client.loopback.Fault;
+import io.metroon.client.loopback.LoopbackNode;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.Timeout.ThreadMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The file commands, such as {@code ls} and {@code mv}. */
 class FileCommandsTest {
@@ -143,6 +151,75 @@ class FileCommandsTest {
 
         done("ls", "/");
         assertThat(metroon.out()).isEqualTo("kept\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/a/x", "/a/b/c"})
+    void rm_inParts_goesOnWhenAnotherClientDeletesOne(String gone) {
+        tree();
+        done("touch", "/a/b/z");
+        metroon.cluster().tree().limitDeletes(2);
+        metroon.cluster().tree().deleteWhenListed(gone);
+
+        done("rm", "-rf", "/a");
+
+        assertThat(metroon.cluster().tree().size()).isZero();
+    }
+
+    @Test
+    void aDirectoryThatLeavesDuringAWalk_failsAnExport_whichGoesOn() {
+        tree();
+        metroon.cluster().tree().deleteWhenListed("/a/b");
+
+        assertThat(metroon.run("export", "/a", home.resolve("out").toString())).isEqualTo(ExitCode.REFUSED);
+
+        assertThat(metroon.out() + metroon.err()).contains("/a/b");
+        assertThat(home.resolve("out/x")).exists();
+        assertThat(home.resolve("out.unfinished")).exists();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Timeout(value = 60, threadMode = ThreadMode.SEPARATE_THREAD)
+    void put_fromAPipe_sendsAllOfItAgainAfterAFailedAttempt(boolean named) throws Exception {
+        byte[] bytes = new byte[200_000];
+        new Random(1).nextBytes(bytes);
+        Path pipe = named ? pipeWith(bytes) : Path.of("-");
+        LoopbackNode node = metroon.cluster().node(1);
+        node.failUploads(Fault.DROP_BEFORE);
+
+        assertThat(metroon.input(bytes).runWith(Map.of("METROON_ENDPOINTS", node.url()), "put", pipe.toString(), "/f"))
+                .as(metroon.err())
+                .isEqualTo(ExitCode.DONE);
+
+        done("cat", "/f");
+        assertThat(metroon.outBytes()).hasSameSizeAs(bytes).isEqualTo(bytes);
+    }
+
+    @Test
+    void put_ofALongPipeWhoseAnswerIsLost_callsTheOutcomeUnknown() {
+        metroon.cluster().node(1).failUploads(Fault.DROP_AFTER);
+
+        assertThat(metroon.input(new byte[3 << 20])
+                        .runWith(
+                                Map.of(
+                                        "METROON_ENDPOINTS",
+                                        metroon.cluster().node(1).url()),
+                                "put",
+                                "-",
+                                "/f"))
+                .as(metroon.err())
+                .isEqualTo(ExitCode.UNKNOWN);
+    }
+
+    private Path pipeWith(byte[] bytes) throws IOException, InterruptedException {
+        Path pipe = home.resolve("pipe");
+        assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor())
+                .isZero();
+        Thread writer = new Thread(new FutureTask<>(() -> Files.write(pipe, bytes)));
+        writer.setDaemon(true);
+        writer.start();
+        return pipe;
     }
 
     @Test

@@ -7,6 +7,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +24,7 @@ public final class TreeWalk implements Iterator<Stat> {
 
     private final ClientOperations operations;
     private final List<Level> levels = new ArrayList<>();
+    private @Nullable BiConsumer<MetroonPath, RefusedException> unlisted;
     private int depth;
     private boolean loop;
 
@@ -34,6 +36,14 @@ public final class TreeWalk implements Iterator<Stat> {
     TreeWalk(ClientOperations operations, Stat directory, boolean emptyIfDeleted) {
         this.operations = operations;
         levels.add(new Level(directory, operations.list(directory.path(), Listing.FIRST), emptyIfDeleted));
+    }
+
+    /**
+     * Has the walk tell of each subdirectory that it can't list to its end, and go on with the next entry. That includes one that was
+     * deleted or moved meanwhile, whose entries a copy would lack.
+     */
+    public void onUnlisted(BiConsumer<MetroonPath, RefusedException> refusals) {
+        unlisted = refusals;
     }
 
     /** The depth of the last returned entry: 1 for entries of the directory itself. */
@@ -148,10 +158,12 @@ public final class TreeWalk implements Iterator<Stat> {
             try {
                 return page.await();
             } catch (RefusedException refused) {
-                if (emptyIfDeleted && (refused.isNotFound() || refused.is(ErrorCode.ENOTDIR))) {
-                    return new Page(directory.path(), 0, List.of(), null);
+                if (emptyIfDeleted && unlisted != null) {
+                    unlisted.accept(directory.path(), refused);
+                } else if (!emptyIfDeleted || !(refused.isNotFound() || refused.is(ErrorCode.ENOTDIR))) {
+                    throw refused;
                 }
-                throw refused;
+                return new Page(directory.path(), 0, List.of(), null);
             }
         }
     }

@@ -90,6 +90,7 @@ final class CopyRun implements AutoCloseable {
 
     private void directory(Stat source, MetroonPath to) {
         TreeWalk walk = new TreeWalk(client, source);
+        walk.onUnlisted((directory, refusal) -> refused.accept(refusal));
         boolean unused = walk.hasNext(); // lists it before the copy exists, which may be in it by way of a link
         Deque<Open> open = new ArrayDeque<>();
         if (!enter(source, to, open)) {

@@ -7,7 +7,6 @@ import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.BlockingMetroonClient;
-import io.metroon.client.ContentSource;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
@@ -18,6 +17,7 @@ import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -78,28 +78,43 @@ public final class Put implements Callable<Integer> {
         if (append && offset != null) {
             throw new ParameterException(spec.commandLine(), "give either --append or --offset");
         }
-        if (!isStandardInput()) {
-            requireReadable();
-        }
-        try (MetroonClient client = cluster.connect();
+        // Opened before the first request, and a pipe only once: its writer would end with the first close.
+        try (InputStream opened = isStandardInput() ? null : Files.newInputStream(file);
+                MetroonClient client = cluster.connect();
                 Progress progress = print.progress("put", Progress.Unit.BYTES)) {
-            progress.at(0, Files.isRegularFile(file) ? Files.size(file) : -1);
-            ContentSource content = isStandardInput()
-                    ? ContentSource.once(progress.counting(terminal.in()))
-                    : () -> progress.counting(Files.newInputStream(file));
-            MetroonPath target = target(client.blocking());
-            Stat written = append || offset != null
-                    ? inPlace(client.blocking(), target, content)
-                    : client.blocking().putContent(target, content);
+            boolean regular = opened != null && Files.isRegularFile(file);
+            progress.at(0, regular ? Files.size(file) : -1);
+            InputStream in = progress.counting(opened == null ? terminal.in() : opened);
+            BlockingMetroonClient blocking = client.blocking();
+            MetroonPath target = target(blocking);
+            Stat written;
+            if (append || offset != null) {
+                written = inPlace(blocking, target, in);
+            } else if (regular) {
+                written = blocking.putContent(target, () -> progress.counting(Files.newInputStream(file)));
+            } else {
+                written = fromPipe(blocking, target, new PipedContent(in));
+            }
             print.json(json -> StatText.fill(json, written));
         }
         return 0;
     }
 
-    private Stat inPlace(BlockingMetroonClient client, MetroonPath target, ContentSource content) throws IOException {
+    private static Stat fromPipe(BlockingMetroonClient client, MetroonPath target, PipedContent content) {
+        try {
+            return client.putContent(target, content);
+        } catch (UncheckedIOException failed) {
+            if (content.isUsedUp()) {
+                throw new OutcomeUnknownException("", "all input was sent, but no answer came");
+            }
+            throw failed;
+        }
+    }
+
+    private Stat inPlace(BlockingMetroonClient client, MetroonPath target, InputStream in) throws IOException {
         createIfMissing(client, target);
         long done = 0;
-        try (InputStream in = content.open()) {
+        try {
             Stat written;
             byte[] step = in.readNBytes(STEP_BYTES);
             do {
@@ -123,11 +138,6 @@ public final class Put implements Callable<Integer> {
         if (!client.exists(path)) {
             Outcome.Done unused = client.execute(Operation.Create.file(path).orExisting());
         }
-    }
-
-    /** Fails before the first request if the file can't be read. */
-    private void requireReadable() throws IOException {
-        Files.newInputStream(file).close();
     }
 
     private boolean isStandardInput() {

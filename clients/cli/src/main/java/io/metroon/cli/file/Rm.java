@@ -7,7 +7,6 @@ import io.metroon.client.Listing;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
-import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import java.util.ArrayList;
@@ -87,13 +86,24 @@ public final class Rm implements Runnable {
             }
             others.add(new Operation.Delete(entry.stat().path(), false, Precondition.NONE));
             if (others.size() == BATCH) {
-                client.blocking().batch(others).forEach(Outcome::done);
+                client.blocking().batch(others).forEach(outcome -> unlessGone(outcome::done));
                 others.clear();
             }
         });
         if (!others.isEmpty()) {
-            client.blocking().batch(others).forEach(Outcome::done);
+            client.blocking().batch(others).forEach(outcome -> unlessGone(outcome::done));
         }
-        directories.forEach(each -> removeAll(client, each));
+        directories.forEach(each -> unlessGone(() -> removeAll(client, each)));
+    }
+
+    /** Another client may delete or move a part meanwhile. */
+    private static void unlessGone(Runnable removal) {
+        try {
+            removal.run();
+        } catch (RefusedException refused) {
+            if (!refused.is(ErrorCode.ENOENT)) {
+                throw refused;
+            }
+        }
     }
 }

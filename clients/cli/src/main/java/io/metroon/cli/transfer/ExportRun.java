@@ -99,6 +99,7 @@ final class ExportRun implements AutoCloseable {
         open.push(new Open(source, target.path()));
         tally.one(Count.DIRECTORIES);
         TreeWalk walk = new TreeWalk(client, source);
+        walk.onUnlisted((directory, refused) -> tally.fail(directory + ": " + ErrorReporter.sentence(refused)));
         while (walk.hasNext()) {
             Stat stat = walk.next();
             while (open.size() > walk.depth()) {

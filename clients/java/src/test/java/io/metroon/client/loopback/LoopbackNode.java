@@ -37,6 +37,7 @@ public final class LoopbackNode {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final Queue<Fault> faults = new ConcurrentLinkedQueue<>();
+    private final Queue<Fault> uploadFaults = new ConcurrentLinkedQueue<>();
     private final Queue<Problem> refusals = new ConcurrentLinkedQueue<>();
     private final List<String> requests = new CopyOnWriteArrayList<>();
     private volatile Duration retryAfter = Duration.ofSeconds(1);
@@ -69,6 +70,11 @@ public final class LoopbackNode {
     /** Adds faults for the next requests, one for each. Requests for {@code /v1/cluster} are not affected. */
     public void fail(Fault... next) {
         faults.addAll(List.of(next));
+    }
+
+    /** Adds faults for the next uploads, one for each. */
+    public void failUploads(Fault... next) {
+        uploadFaults.addAll(List.of(next));
     }
 
     /** Refuses so many requests after those with faults, without a look at their keys. */
@@ -120,7 +126,8 @@ public final class LoopbackNode {
             send(exchange, 200, cluster(), false);
             return;
         }
-        Fault fault = faults.poll();
+        boolean upload = exchange.getRequestMethod().equals("PUT") && target.startsWith("/v1/content");
+        Fault fault = (upload && !uploadFaults.isEmpty() ? uploadFaults : faults).poll();
         Problem refusal = fault == null ? refusals.poll() : null;
         if (refusal != null) {
             problem(exchange, refusal.status, refusal.code);

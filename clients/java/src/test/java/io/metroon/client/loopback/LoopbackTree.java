@@ -27,6 +27,7 @@ public final class LoopbackTree {
     private final Map<Long, byte[]> contents = new HashMap<>();
     private final Set<String> denied = new HashSet<>();
     private final Map<String, String> loops = new HashMap<>();
+    private final Set<MetroonPath> deletedWhenListed = new HashSet<>();
     private long inodes = 1;
     private long revision;
 
@@ -50,6 +51,11 @@ public final class LoopbackTree {
         } else {
             denied.remove(path);
         }
+    }
+
+    /** Deletes an entry right after the next listing that shows it, as another client might. */
+    public synchronized void deleteWhenListed(String path) {
+        deletedWhenListed.add(MetroonPath.of(path));
     }
 
     /** Damages the tree: under {@code name} a directory contains itself. */
@@ -262,6 +268,9 @@ public final class LoopbackTree {
             Octets name = child.name();
             put(entry, "name", name.isUtf8(), name.toString(), name.encoded());
             entry.setAll(require(child));
+            if (deletedWhenListed.remove(child)) {
+                delete(child, true);
+            }
         }
         if (to < children.size()) {
             page.put("cursor", Integer.toString(to));
