@@ -15,6 +15,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Quotas in the terms of each protocol, and the pages of a search. */
 @ExtendWith(VertxExtension.class)
@@ -59,6 +61,17 @@ final class QuotasTest {
                 .contains("quota-available-bytes>900<", "quota-used-bytes>100<");
         assertThat(metroon.sendBytes("PUT", "/dav/p/b", new byte[901]).status()).isEqualTo(507);
         assertThat(metroon.sendBytes("PUT", "/dav/p/b", new byte[900]).status()).isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"COPY", "MOVE"})
+    void webdav_keepsADestination_whoseReplacementIsRefused(String method) {
+        metroon.send("MKCOL", "/dav/p/d");
+        metroon.sendBytes("PUT", "/dav/large", new byte[901]);
+
+        assertThat(metroon.send(method, "/dav/large", "Destination", "/dav/p/d").status())
+                .isEqualTo(507);
+        assertThat(metroon.send("GET", "/dav/p/d/").status()).isEqualTo(200);
     }
 
     @Test

@@ -3,10 +3,14 @@ package io.metroon.gateway.webdav;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
+import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.HttpErrors.Status;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Guard;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -38,7 +42,6 @@ final class TreeCopy {
     private final boolean infinite;
     private final Guard guard;
     private final Map<FilePath, Refusal> failures = new LinkedHashMap<>();
-    private boolean replacing;
 
     TreeCopy(Exchange call, FilePath from, FilePath to, boolean infinite, Guard guard) {
         this.call = call;
@@ -49,30 +52,44 @@ final class TreeCopy {
     }
 
     Future<Response> run(boolean overwrite) {
-        Command.Copy copy = new Command.Copy(from, true, to, overwrite);
-        return call.execute(copy, Buffer.buffer(), guard)
-                .compose(answer ->
-                        TreeMethods.taken(answer) && overwrite ? inPlaceOf(copy) : Future.succeededFuture(answer))
-                .compose(answer -> {
-                    Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(answer, from);
-                    boolean replaced = !stated.created() || replacing;
-                    return below(stated.stat(), answer)
-                            .map(done -> result(replaced).at(answer));
-                });
+        return first(overwrite).compose(answer -> {
+            RevisionedReply copy = ofCopy(answer);
+            if (overwrite && copy.reply() instanceof Refusal taken && taken.code() == ErrorCode.EEXIST) {
+                // Another request has made it since the check.
+                throw HttpErrors.refusedAs(Status.CONFLICT, taken, answer.revision());
+            }
+            Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(copy, from);
+            boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
+            return below(stated.stat(), answer).map(done -> result(replaced).at(answer));
+        });
     }
 
-    /** Deletes the destination first if it is a directory or of another type (RFC 4918, 9.8.4). */
-    private Future<RevisionedReply> inPlaceOf(Command.Copy copy) {
-        replacing = true;
-        Command batch = new Command.Batch(List.of(
-                new Command.Keyed(new Command.Delete(to, true, false, Condition.NONE), null),
-                new Command.Keyed(copy, null)));
-        return call.executeNext(batch, guard).map(answer -> {
-            List<Reply.Result> results = ((Reply.Results) DavRefusals.made(answer)).items();
-            Reply first = results.get(0).reply();
-            Reply decisive = first instanceof Refusal ? first : results.get(1).reply();
-            return new RevisionedReply(answer.revision(), decisive, false);
+    /**
+     * Copies the entry itself. A destination that is a directory or of another type is deleted (RFC 4918, 9.8.4) in the same
+     * command, so that a refusal leaves it, and the idempotency key covers both.
+     */
+    private Future<RevisionedReply> first(boolean overwrite) {
+        Command copy = new Command.Copy(from, true, to, overwrite);
+        if (!overwrite && !infinite) {
+            return call.execute(copy, Buffer.buffer(), guard);
+        }
+        Query check = new Query.CheckCopy(from, to, overwrite, infinite);
+        return call.query(check, new ReadMode.Linearizable(), call.timeout()).compose(checked -> {
+            if (checked.reply() instanceof Refusal) {
+                return Future.succeededFuture(checked);
+            }
+            Command command = checked.reply() instanceof Reply.Stated
+                    ? new Command.Transaction(List.of(new Command.Delete(to, true, false, Condition.NONE), copy))
+                    : copy;
+            return call.execute(command, Buffer.buffer(), guard);
         });
+    }
+
+    /** Leaves the reply to the copy of those to a transaction. */
+    private static RevisionedReply ofCopy(RevisionedReply answer) {
+        return answer.reply() instanceof Reply.Results both
+                ? new RevisionedReply(answer.revision(), both.items().get(1).reply(), answer.replayed())
+                : answer;
     }
 
     private Future<Void> below(Stat copied, RevisionedReply answer) {

@@ -114,11 +114,6 @@ final class TreeMethods {
                 .map(answer -> moved(answer, from.path(), overwrite));
     }
 
-    /** Whether a request was refused because the destination exists. */
-    static boolean taken(RevisionedReply answer) {
-        return answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST;
-    }
-
     private static Response moved(RevisionedReply answer, FilePath from, boolean overwrite) {
         if (isLockedBelow(answer, from)) {
             return lockedBelow(answer);

@@ -13,6 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** WebDAV at {@code /dav/}, beyond what litmus tests. */
 @ExtendWith(VertxExtension.class)
@@ -317,6 +319,50 @@ final class DavTest {
         assertThat(dav("COPY", "/d", "Destination", "/dav/s", "Depth", "0").status())
                 .isEqualTo(201);
         assertThat(dav("GET", "/s/e/f").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "COPY, /current/, /releases/v2/, infinity",
+        "COPY, /current, /releases/v2, 0",
+        "COPY, /current, /releases, infinity",
+        "COPY, /releases/v2/f, /releases, 0",
+        "COPY, /current/f, /releases, infinity",
+        "COPY, /current, /releases/v2/backup, infinity",
+        "COPY, /current, /releases/v2/f, infinity",
+        "COPY, /releases, /current/backup, infinity",
+        "MOVE, /current/f, /releases, infinity",
+        "MOVE, /releases, /current/backup, infinity"
+    })
+    void aSourceAndADestination_ofWhichOneHoldsTheOther_areRefused_alsoThroughSymlinks(
+            String method, String from, String to, String depth) {
+        dav("MKCOL", "/releases");
+        dav("MKCOL", "/releases/v2");
+        put("/releases/v2/f", "hello");
+        metroon.send("PUT", "/v1/fs/current?type=symlink&target=releases/v2");
+
+        int status =
+                dav(method, from, "Destination", "/dav" + to, "Depth", depth).status();
+
+        assertThat(dav("GET", "/releases/v2/f").text()).isEqualTo("hello");
+        assertThat(dav("HEAD", "/releases/v2/backup").status()).isEqualTo(404);
+        assertThat(status).isEqualTo(403);
+    }
+
+    @Test
+    void copy_fromASnapshotIntoItsDirectory_andOverALinkToItsSource_isAllowed() {
+        metroon.service.raiseLevel();
+        dav("MKCOL", "/d");
+        put("/d/f", "hello");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=d");
+        metroon.send("PUT", "/webhdfs/v1/d?op=CREATESNAPSHOT&snapshotname=s");
+
+        assertThat(dav("COPY", "/d/.snapshot/s", "Destination", "/dav/d/old").status())
+                .isEqualTo(201);
+        assertThat(dav("COPY", "/d/.snapshot/s", "Destination", "/dav/d/old").status())
+                .isEqualTo(204);
+        assertThat(dav("COPY", "/d", "Destination", "/dav/link").status()).isEqualTo(204);
+        assertThat(dav("GET", "/link/old/f").text()).isEqualTo("hello");
     }
 
     @Test

@@ -91,6 +91,18 @@ public sealed interface Query {
      */
     record CheckAccess(FilePath path, int rights) implements Query, Operation.OnPath {}
 
+    /**
+     * What a copy needs besides {@link Command.Copy}: the attributes of the destination if that must be deleted first, otherwise
+     * {@link Reply.Done}. EINVAL if, by their real paths, the copy would go into its source or delete it. What the command refuses
+     * by itself is left to it.
+     *
+     * @param from symlinks are followed
+     * @param to a symlink there is not followed
+     * @param overwrite whether any destination may be replaced
+     * @param entries whether those of a directory are copied too; EACCES if it can't be listed
+     */
+    record CheckCopy(FilePath from, FilePath to, boolean overwrite, boolean entries) implements Query {}
+
     /** For superusers: the directory whose rights of today close one in a snapshot, wherever it is; without one, the entry itself. */
     record GetSuccessor(FilePath path) implements Query, Operation.OnPath {}
 

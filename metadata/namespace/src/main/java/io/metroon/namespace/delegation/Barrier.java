@@ -182,6 +182,9 @@ public record Barrier(
             }
         } else if (query instanceof Query.GetStat stat) {
             walk(tree, stat.path(), stat.follow(), Reach.NONE);
+        } else if (query instanceof Query.CheckCopy copy) {
+            walk(tree, copy.from(), true, Reach.NONE);
+            walk(tree, copy.to(), false, Reach.NONE);
         } else if (query instanceof Query.OnObjects objects) {
             check(objects.about(), tree);
         } else if (query instanceof Query.Find find && find.cursor() == null) {

@@ -84,6 +84,8 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
             return handle(page);
         } else if (query instanceof Query.CheckAccess check) {
             return handle(check);
+        } else if (query instanceof Query.CheckCopy copy) {
+            return new CopyCheck(tree, copy).answer();
         } else if (query instanceof Query.GetSuccessor successor) {
             return handle(successor);
         } else if (query instanceof Query.OnObjects objects) {

@@ -155,6 +155,7 @@ final class RevisionReads {
                 Query.GetWriter.class,
                 Query.GetLocks.class,
                 Query.CheckAccess.class,
+                Query.CheckCopy.class,
                 Query.GetSuccessor.class,
                 Query.OnObjects.class,
                 Query.Find.class);
