@@ -42,6 +42,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     private final AtomicReference<@Nullable ReadMode> freshness = new AtomicReference<>();
     private final AtomicReference<@Nullable IdempotencyKey> lastKey = new AtomicReference<>();
     private final AtomicReference<@Nullable Command> interloper = new AtomicReference<>();
+    private final AtomicInteger interloperAt = new AtomicInteger();
     private volatile boolean waiting;
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger answersToLose = new AtomicInteger();
@@ -63,6 +64,12 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
 
     /** Executes another client's command right before the next one. */
     void precede(Command command) {
+        precede(1, command);
+    }
+
+    /** Executes another client's command right before the nth from now. */
+    void precede(int nth, Command command) {
+        interloperAt.set(commands.get() + nth);
         interloper.set(command);
     }
 
@@ -110,8 +117,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     /** Executes a command as one log entry. */
     CompletionStage<RevisionedReply> append(Command command, @Nullable IdempotencyKey key, Duration wait) {
         lastKey.set(key);
-        commands.incrementAndGet();
-        Command earlier = interloper.getAndSet(null);
+        Command earlier = commands.incrementAndGet() >= interloperAt.get() ? interloper.getAndSet(null) : null;
         byte[] bytes = CommandCodec.encode(command, key);
         return decide(wait, () -> {
             if (earlier != null) {

@@ -15,13 +15,15 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Walks a directory tree, a slice of entries at a time, each directory before its content. Each directory is shown at
  * one revision, at least the one at which the walk began. Memory holds one page for each level. Symlinks are listed,
- * not followed. Confined to one event loop; one slice at a time.
+ * not followed. A subdirectory that is deleted before it is read has no entries; any other refusal ends the walk, but
+ * see {@link #skipping}. Confined to one event loop; one slice at a time.
  */
 public final class TreeWalk {
     private static final int SLICE_ENTRIES = 256;
@@ -39,9 +41,11 @@ public final class TreeWalk {
 
     private final Exchange exchange;
     private final Function<RevisionedReply, Reply> found;
+    private final FilePath top;
     private final boolean infinite;
     private final ReadMode freshness;
     private final Deque<Level> levels = new ArrayDeque<>();
+    private BiPredicate<FilePath, Refusal> skips = (directory, refusal) -> false;
     private long entryBytes = 1;
 
     /**
@@ -59,9 +63,26 @@ public final class TreeWalk {
             long revision) {
         this.exchange = exchange;
         this.found = found;
+        this.top = directory;
         this.infinite = infinite;
         this.freshness = exchange.readMode().from(revision);
         levels.push(new Level(directory));
+    }
+
+    /** Goes on after a directory that can't be listed to its end, if {@code skips} says so. */
+    public TreeWalk skipping(BiPredicate<FilePath, Refusal> skips) {
+        this.skips = skips;
+        return this;
+    }
+
+    /** Whether a refusal says only that an entry below the top is gone. If the top itself is, the walk is incomplete. */
+    public boolean isDeleted(Refusal refusal) {
+        FilePath missing = refusal.path();
+        int depth = top.names().size();
+        return (refusal.code() == ErrorCode.ENOENT || refusal.code() == ErrorCode.ENOTDIR)
+                && missing != null
+                && missing.names().size() > depth
+                && missing.names().subList(0, depth).equals(top.names());
     }
 
     /**
@@ -139,12 +160,8 @@ public final class TreeWalk {
         int limit = (int) Math.max(1, Math.min(pageEntries(), PAGE_BYTES / entryBytes));
         Query.GetPage query = new Query.GetPage(level.directory, limit, level.cursor, null);
         return exchange.query(query, freshness, exchange.timeout()).map(answer -> {
-            boolean root = levels.size() == 1 && !level.begun;
             if (answer.reply() instanceof Refusal refusal
-                    && refusal.code() != ErrorCode.ESTALE
-                    && !root
-                    && !level.begun) {
-                // The directory was deleted or replaced after it was listed.
+                    && ((!level.begun && isDeleted(refusal)) || skips.test(level.directory, refusal))) {
                 level.cursor = null;
             } else {
                 Reply.Listed page = (Reply.Listed) found.apply(answer);

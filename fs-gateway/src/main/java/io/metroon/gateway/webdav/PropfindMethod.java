@@ -12,6 +12,7 @@ import io.metroon.gateway.http.Response.Header;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.ReadMode;
+import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
@@ -69,10 +70,16 @@ final class PropfindMethod {
                                                 target.path(),
                                                 depth == Depth.INFINITY,
                                                 answer.revision())
+                                        .skipping((directory, refusal) -> hidesMembers(target, directory, refusal))
                                         .begun()
                                         .map(walk -> run.streamed(stat, walk));
                     });
                 });
+    }
+
+    /** RFC 4918, 9.1: members that the user may not know are left out. */
+    private static boolean hidesMembers(Target target, FilePath directory, Refusal refusal) {
+        return refusal.code() == ErrorCode.EACCES && !directory.equals(target.path());
     }
 
     private static Future<Reply.Locks> locks(

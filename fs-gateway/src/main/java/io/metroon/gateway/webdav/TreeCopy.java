@@ -8,12 +8,14 @@ import io.metroon.gateway.http.HttpErrors.Status;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -25,6 +27,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * COPY (RFC 4918, 9.8). First copies the entry itself, over an existing destination, then everything below it in
@@ -35,6 +39,7 @@ final class TreeCopy {
     // So a batch copies at most this many times the largest inline content.
     private static final int BATCH_ENTRIES = 32;
     private static final int FAILURES_MAX = 100;
+    private static final Set<ErrorCode> MISSING = Set.of(ErrorCode.ENOENT, ErrorCode.ENOTDIR, ErrorCode.ESTALE);
 
     private final Exchange call;
     private final FilePath from;
@@ -60,7 +65,10 @@ final class TreeCopy {
             }
             Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(copy, from);
             boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
-            return below(stated.stat(), answer).map(done -> result(replaced).at(answer));
+            Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
+                    ? new Members(stated.stat(), answer).copy()
+                    : Future.succeededFuture();
+            return below.map(done -> result(replaced).at(answer));
         });
     }
 
@@ -92,38 +100,63 @@ final class TreeCopy {
                 : answer;
     }
 
-    private Future<Void> below(Stat copied, RevisionedReply answer) {
-        if (!infinite || copied.type() != EntryType.DIRECTORY) {
-            return Future.succeededFuture();
-        }
-        TreeWalk walk = new TreeWalk(call, DavRefusals::found, from, true, answer.revision());
-        return AsyncLoop.whileTrue(() -> walk.next().compose(this::copy));
-    }
+    /** Copies the entries below the source, into the directory that the first command has made. */
+    private final class Members {
+        private final Stat made;
+        private final @Nullable Anchor anchor;
+        private final TreeWalk walk;
 
-    private Future<Boolean> copy(List<TreeWalk.Entry> slice) {
-        if (slice.isEmpty()) {
-            return Future.succeededFuture(false);
+        Members(Stat made, RevisionedReply first) {
+            this.made = made;
+            // Another directory may take the name of the destination.
+            anchor = call.has(Feature.POSIX) ? new Anchor.Inode(to.names().size(), made.inode()) : null;
+            walk = new TreeWalk(call, DavRefusals::found, from, true, first.revision())
+                    .skipping((directory, refusal) -> {
+                        note(directory, refusal);
+                        return true;
+                    });
         }
-        Future<Void> all = Future.succeededFuture();
-        for (int first = 0; first < slice.size(); first += BATCH_ENTRIES) {
-            List<TreeWalk.Entry> part = slice.subList(first, Math.min(first + BATCH_ENTRIES, slice.size()));
-            all = all.compose(done -> batch(part));
-        }
-        return all.map(true);
-    }
 
-    private Future<Void> batch(List<TreeWalk.Entry> part) {
-        List<Command.Keyed> items = new ArrayList<>();
-        for (TreeWalk.Entry met : part) {
-            items.add(new Command.Keyed(new Command.Copy(met.path(), false, moved(met.path()), false), null));
+        Future<Void> copy() {
+            return AsyncLoop.whileTrue(() -> walk.next().compose(this::copy));
         }
-        return call.executeNext(new Command.Batch(items), guard).map(answer -> {
-            List<Reply.Result> results = ((Reply.Results) DavRefusals.made(answer)).items();
-            for (int i = 0; i < results.size(); i++) {
-                note(part.get(i).path(), results.get(i).reply());
+
+        private Future<Boolean> copy(List<TreeWalk.Entry> slice) {
+            // A symlink may have changed since the check, and the walk would not end.
+            if (slice.stream().anyMatch(met -> met.stat().inode() == made.inode())) {
+                failures.put(to, new Refusal(ErrorCode.ELOOP, to + ": is now within the source", to));
             }
-            return null;
-        });
+            if (slice.isEmpty() || failures.containsKey(to)) {
+                return Future.succeededFuture(false);
+            }
+            Future<Void> all = Future.succeededFuture();
+            for (int first = 0; first < slice.size(); first += BATCH_ENTRIES) {
+                List<TreeWalk.Entry> part = slice.subList(first, Math.min(first + BATCH_ENTRIES, slice.size()));
+                all = all.compose(done -> batch(part));
+            }
+            return all.map(true);
+        }
+
+        private Future<Void> batch(List<TreeWalk.Entry> part) {
+            List<Command.Keyed> items = new ArrayList<>();
+            for (TreeWalk.Entry met : part) {
+                items.add(new Command.Keyed(
+                        new Command.Copy(met.path(), false, moved(met.path()).with(anchor), false), null));
+            }
+            return call.executeNext(new Command.Batch(items), guard).map(answer -> {
+                List<Reply.Result> results = ((Reply.Results) DavRefusals.made(answer)).items();
+                for (int i = 0; i < results.size(); i++) {
+                    if (results.get(i).reply() instanceof Refusal refusal && isFailure(refusal)) {
+                        note(part.get(i).path(), refusal);
+                    }
+                }
+                return null;
+            });
+        }
+
+        private boolean isFailure(Refusal refusal) {
+            return !walk.isDeleted(refusal);
+        }
     }
 
     private FilePath moved(FilePath source) {
@@ -132,10 +165,20 @@ final class TreeCopy {
         return new FilePath(names);
     }
 
-    /** Records a failure. Files deleted meanwhile are none, and neither are entries below one that failed. */
-    private void note(FilePath source, Reply reply) {
-        if (reply instanceof Refusal refusal && refusal.code() != ErrorCode.ENOENT && failures.size() < FAILURES_MAX) {
-            failures.put(moved(source), refusal);
+    /** Records a failure, unless one above the entry explains it (RFC 4918, 9.8.3). */
+    private void note(FilePath source, Refusal refusal) {
+        FilePath failed = moved(source);
+        FilePath missing = refusal.path();
+        if (missing != null && MISSING.contains(refusal.code()) && !TreeMethods.isWithin(missing, from)) {
+            // It stands for all that would be below it.
+            failed = TreeMethods.isWithin(missing, to) ? missing.with(null) : to;
+        }
+        boolean explained = false;
+        for (FilePath earlier : failures.keySet()) {
+            explained |= failed.equals(earlier) || TreeMethods.isWithin(failed, earlier);
+        }
+        if (!explained && (failures.size() < FAILURES_MAX || failed.equals(to))) {
+            failures.put(failed, refusal);
         }
     }
 

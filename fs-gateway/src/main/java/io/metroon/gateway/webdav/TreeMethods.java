@@ -136,7 +136,8 @@ final class TreeMethods {
                 .compose(none -> new TreeCopy(call, from.path(), to, infinite, guard).run(overwrite));
     }
 
-    private static boolean isWithin(FilePath path, FilePath directory) {
+    /** Whether a path is below a directory, by their names alone. */
+    static boolean isWithin(FilePath path, FilePath directory) {
         int depth = directory.names().size();
         return depth < path.names().size() && path.prefix(depth).equals(directory);
     }

@@ -1,0 +1,138 @@
+package io.metroon.gateway;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.model.FilePath;
+import io.vertx.core.Vertx;
+import io.vertx.junit5.VertxExtension;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Requests that walk a tree tell what they have left out. */
+@ExtendWith(VertxExtension.class)
+final class TreeCopyTest {
+    private RunningGateway metroon;
+
+    @BeforeEach
+    void start(Vertx vertx) {
+        metroon = new RunningGateway(vertx);
+        metroon.service.raiseLevel();
+        metroon.send("MKCOL", "/dav/d");
+        metroon.send("MKCOL", "/dav/d/sub");
+        metroon.sendBytes("PUT", "/dav/d/sub/f", "hello".getBytes(UTF_8));
+    }
+
+    @AfterEach
+    void stop() {
+        metroon.close();
+    }
+
+    private static Command rename(String from, String to) {
+        return new Command.Rename(FilePath.parse(from), FilePath.parse(to), Command.RenameMode.NOREPLACE, null, null);
+    }
+
+    private static String basic(String user) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":correct horse").getBytes(UTF_8));
+    }
+
+    /** Adds a user who may do everything, but in one directory. Returns the login. */
+    private String userWith(String mode, String directory) {
+        for (String open : List.of("/", "/d", "/d/sub")) {
+            metroon.sendJson("PATCH", "/v1/fs" + open, "{\"mode\":\"0777\"}");
+        }
+        metroon.sendJson("PATCH", "/v1/fs" + directory, "{\"mode\":\"" + mode + "\"}");
+        for (String name : List.of("root", "ada")) {
+            String user = "{\"name\":\"" + name + "\",\"password\":\"correct horse\"}";
+            assertThat(metroon.sendJson("POST", "/v1/users", user, "Authorization", basic("root"))
+                            .status())
+                    .isEqualTo(201);
+        }
+        return basic("ada");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0744", "0700"})
+    void aSubdirectoryThatCantBeListed_isAFailureOfACopy_andHasNoMembersInAPropfind(String mode) {
+        String ada = userWith(mode, "/d/sub");
+
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c", "Authorization", ada);
+
+        assertThat(copy.status()).isEqualTo(207);
+        assertThat(copy.text()).containsOnlyOnce("<D:href>").contains("/dav/c/sub<", "403 Forbidden");
+        assertThat(metroon.send("PROPFIND", "/dav/d", "Authorization", ada).text())
+                .contains("/dav/d/sub/<", "</D:multistatus>")
+                .doesNotContain("/dav/d/sub/f");
+    }
+
+    @Test
+    void aSourceThatCantBeListed_replacesNothing() {
+        metroon.sendBytes("PUT", "/dav/c", "kept".getBytes(UTF_8));
+        String ada = userWith("0744", "/d");
+
+        assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/c", "Authorization", ada)
+                        .status())
+                .isEqualTo(403);
+        assertThat(metroon.send("GET", "/dav/c", "Authorization", ada).text()).isEqualTo("kept");
+    }
+
+    @Test
+    void aSummary_thatWalks_isRefusedRatherThanTooSmall() {
+        metroon.send("PUT", "/webhdfs/v1/d?op=CREATESNAPSHOT&snapshotname=s");
+        String ada = userWith("0700", "/d/sub");
+
+        Answer summary = metroon.send("GET", "/webhdfs/v1/d/.snapshot/s?op=GETCONTENTSUMMARY", "Authorization", ada);
+
+        assertThat(summary.text()).contains("AccessControlException");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/c", "/d", "/c/sub"})
+    void aSourceOrDestinationThatIsRenamedMeanwhile_isAFailure(String renamed) {
+        metroon.service.precede(3, rename(renamed, "/elsewhere"));
+
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c");
+
+        assertThat(copy.status()).isEqualTo(207);
+        assertThat(copy.text()).containsOnlyOnce("<D:href>");
+    }
+
+    @Test
+    void aDirectoryThatTakesThePlaceOfTheDestination_getsNoEntries() {
+        metroon.send("MKCOL", "/dav/other");
+        metroon.service.precede(2, new Command.Transaction(List.of(rename("/c", "/mine"), rename("/other", "/c"))));
+
+        assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/c").status())
+                .isEqualTo(207);
+        assertThat(metroon.send("HEAD", "/dav/c/sub").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aDestinationThatGetsIntoTheSourceAfterTheCheck_endsTheCopy() {
+        metroon.send("MKCOL", "/dav/other");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=other");
+        metroon.send("PUT", "/v1/fs/next?type=symlink&target=d");
+        metroon.service.precede(new Command.Transaction(List.of(rename("/link", "/old"), rename("/next", "/link"))));
+
+        assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/link/c").status())
+                .isEqualTo(207);
+        assertThat(metroon.send("HEAD", "/dav/d/c/c").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 3})
+    void entriesThatAreDeletedMeanwhile_areNoFailure(int step) {
+        metroon.service.precede(step, new Command.Delete(FilePath.parse("/d/sub"), true, false, Condition.NONE));
+
+        assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/c").status())
+                .isEqualTo(201);
+    }
+}
