@@ -135,4 +135,73 @@ final class TreeCopyTest {
         assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/c").status())
                 .isEqualTo(201);
     }
+
+    // ---- retries ----
+
+    private Answer keyedCopy() {
+        return metroon.send("COPY", "/dav/d", "Destination", "/dav/c", "Idempotency-Key", "k");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {201, 204})
+    void aRetry_getsTheFirstAnswer_andReplacesNothing(int status) {
+        if (status == 204) {
+            metroon.send("MKCOL", "/dav/c");
+        }
+        assertThat(keyedCopy().status()).isEqualTo(status);
+        metroon.sendBytes("PUT", "/dav/c/sub/f", "later".getBytes(UTF_8));
+
+        Answer again = keyedCopy();
+
+        assertThat(metroon.send("GET", "/dav/c/sub/f").text()).isEqualTo("later");
+        assertThat(again.status()).isEqualTo(status);
+        assertThat(again.header("idempotency-replayed")).isEqualTo("true");
+    }
+
+    @Test
+    void aRetry_completesACopyThatWasCutOff() {
+        metroon.send("MKCOL", "/dav/c");
+        metroon.service.loseAnswers(1);
+        assertThat(keyedCopy().status()).isEqualTo(504);
+
+        assertThat(keyedCopy().status()).isEqualTo(204);
+        assertThat(metroon.send("GET", "/dav/c/sub/f").text()).isEqualTo("hello");
+    }
+
+    @Test
+    void aRetry_getsTheFirstAnswer_alsoIfTheCopyWouldNowBeRefused() {
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=d/sub/f");
+        metroon.send("MKCOL", "/dav/c");
+        String[] headers = {"Destination", "/dav/c", "Idempotency-Key", "k"};
+        assertThat(metroon.send("COPY", "/dav/link", headers).status()).isEqualTo(204);
+        metroon.send("DELETE", "/dav/link");
+
+        assertThat(metroon.send("COPY", "/dav/link", headers).status()).isEqualTo(204);
+    }
+
+    @Test
+    void aRetry_getsTheFirstAnswer_alsoIfItsSourceNowLeadsToItsDestination() {
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=d");
+        String[] headers = {"Destination", "/dav/c", "Idempotency-Key", "k"};
+        assertThat(metroon.send("COPY", "/dav/link", headers).status()).isEqualTo(201);
+        metroon.send("DELETE", "/dav/link");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=c");
+
+        assertThat(metroon.send("COPY", "/dav/link", headers).status()).isEqualTo(201);
+        headers[3] = "new";
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(metroon.send("COPY", "/dav/link", headers).status()).isEqualTo(403);
+        }
+    }
+
+    @Test
+    void aKey_isNotForAnotherDestination() {
+        metroon.send("MKCOL", "/dav/other");
+        assertThat(keyedCopy().status()).isEqualTo(201);
+
+        assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/other", "Idempotency-Key", "k")
+                        .text())
+                .contains("EKEYREUSED");
+        assertThat(metroon.send("HEAD", "/dav/other/sub").status()).isEqualTo(404);
+    }
 }

@@ -3,8 +3,10 @@ package io.metroon.gateway.webdav;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.facade.TreeWalk;
 import io.metroon.gateway.http.AsyncLoop;
+import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.HttpErrors.Status;
+import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
@@ -64,6 +66,12 @@ final class TreeCopy {
                 throw HttpErrors.refusedAs(Status.CONFLICT, taken, answer.revision());
             }
             Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(copy, from);
+            // The fingerprint of a key has no headers.
+            if (!stated.stat().path().equals(to)) {
+                Refusal reused = new Refusal(
+                        ErrorCode.EKEYREUSED, "the idempotency key was used with another Destination", null);
+                throw HttpErrors.refused(reused, answer.revision(), List.of());
+            }
             boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
             Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
                     ? new Members(stated.stat(), answer).copy()
@@ -84,13 +92,22 @@ final class TreeCopy {
         Query check = new Query.CheckCopy(from, to, overwrite, infinite);
         return call.query(check, new ReadMode.Linearizable(), call.timeout()).compose(checked -> {
             if (checked.reply() instanceof Refusal) {
-                return Future.succeededFuture(checked);
+                return firstAnswerOr(checked, copy);
             }
             Command command = checked.reply() instanceof Reply.Stated
                     ? new Command.Transaction(List.of(new Command.Delete(to, true, false, Condition.NONE), copy))
                     : copy;
             return call.execute(command, Buffer.buffer(), guard);
         });
+    }
+
+    /** An earlier attempt may have taken effect. A command whose guard is false asks the log for that, and changes nothing. */
+    private Future<RevisionedReply> firstAnswerOr(RevisionedReply refused, Command copy) {
+        if (!call.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+            return Future.succeededFuture(refused);
+        }
+        return call.execute(copy, Buffer.buffer(), Preconditions.guard(from, Preconditions.NEVER))
+                .map(answer -> answer.reply() instanceof Refusal refusal && refusal.precondition() ? refused : answer);
     }
 
     /** Leaves the reply to the copy of those to a transaction. */
@@ -105,9 +122,11 @@ final class TreeCopy {
         private final Stat made;
         private final @Nullable Anchor anchor;
         private final TreeWalk walk;
+        private final boolean resumed;
 
         Members(Stat made, RevisionedReply first) {
             this.made = made;
+            resumed = first.replayed();
             // Another directory may take the name of the destination.
             anchor = call.has(Feature.POSIX) ? new Anchor.Inode(to.names().size(), made.inode()) : null;
             walk = new TreeWalk(call, DavRefusals::found, from, true, first.revision())
@@ -154,8 +173,9 @@ final class TreeCopy {
             });
         }
 
+        /** The first attempt may have ended anywhere, so a retry adds what is missing and leaves the rest. */
         private boolean isFailure(Refusal refusal) {
-            return !walk.isDeleted(refusal);
+            return !walk.isDeleted(refusal) && !(resumed && refusal.code() == ErrorCode.EEXIST);
         }
     }
 
