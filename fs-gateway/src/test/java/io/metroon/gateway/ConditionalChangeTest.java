@@ -67,6 +67,39 @@ final class ConditionalChangeTest {
         assertThat(metroon.send("GET", "/dav/g").status()).isEqualTo(404);
     }
 
+    private Answer moveIf(String lists, String ifMatch, String key) {
+        return metroon.send(
+                "MOVE", "/dav/f", "Destination", "/dav/g", "If", lists, "If-Match", ifMatch, "Idempotency-Key", key);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "false, </dav/g>", "true, ''", "true, </dav/g>"})
+    void ifMatchAndAnIfHeader_mustBothHold(boolean newest, String resource) {
+        if (newest) {
+            metroon.service.raiseLevel();
+        }
+        String holding = resource + " (Not <DAV:no-lock>)";
+
+        assertThat(moveIf(holding, "\"1-1\"", "a").status()).isEqualTo(412);
+        assertThat(moveIf(resource + " (<DAV:no-lock>)", tag, "b").status()).isEqualTo(412);
+        assertThat(moveIf(holding, tag, "c").status()).isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, ''", "true, ''", "true, </dav/g>"})
+    void ifMatch_besideAnIfHeader_isCheckedInTheStepOfTheChange(boolean newest, String resource) {
+        if (newest) {
+            metroon.service.raiseLevel();
+        }
+        metroon.service.precede(
+                new Command.PutContent(FILE, "theirs".getBytes(UTF_8), Attributes.NONE, Condition.NONE));
+
+        assertThat(metroon.send("DELETE", "/dav/f", "If-Match", tag, "If", resource + " (Not <DAV:no-lock>)")
+                        .status())
+                .isEqualTo(412);
+        assertThat(metroon.send("GET", "/dav/f").text()).isEqualTo("theirs");
+    }
+
     @Test
     void aFileCreatedConcurrently_betweenTheCheckAndTheChange_isNotOverwritten() {
         metroon.send("DELETE", "/dav/f");

@@ -393,7 +393,7 @@ public final class Exchange {
     }
 
     private Command guarded(Command command, Guard guard) {
-        Guard stated = guard.anyOf().isEmpty() ? settled.with(guard.tokens()) : guard;
+        Guard stated = Preconditions.both(guard, settled, has(Feature.JOINT_CONDITIONS));
         return stated.with(RequestHeaders.lockTokens(headers())).around(command);
     }
 

@@ -194,4 +194,33 @@ public record Preconditions(
                 ? Guard.NONE
                 : new Guard(List.of(), List.of(new Alternative(path, List.of(new Term(false, null, state.get(0))))));
     }
+
+    /**
+     * A guard that requires both the If header and such a condition. Each list is about one entry, so one about another entry can't
+     * take the condition in. That needs {@code joint}; without it, only the check that has settled the condition counts there.
+     *
+     * @param settled from {@link #guard}
+     * @param joint whether the cluster has {@link Guard#required}
+     */
+    public static Guard both(Guard stated, Guard settled, boolean joint) {
+        if (settled.anyOf().isEmpty()) {
+            return stated;
+        }
+        Alternative own = settled.anyOf().get(0);
+        if (stated.anyOf().isEmpty() || settled.equals(guard(own.path(), NEVER))) {
+            return settled.with(stated.tokens());
+        }
+        if (joint) {
+            return new Guard(stated.tokens(), stated.anyOf(), own);
+        }
+        List<Alternative> lists = new ArrayList<>();
+        for (Alternative list : stated.anyOf()) {
+            List<Term> terms = new ArrayList<>(list.allOf());
+            if (list.path().equals(own.path())) {
+                terms.addAll(own.allOf());
+            }
+            lists.add(new Alternative(list.path(), terms));
+        }
+        return new Guard(stated.tokens(), lists);
+    }
 }

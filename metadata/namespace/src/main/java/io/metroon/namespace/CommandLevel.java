@@ -69,7 +69,8 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Guarded command) {
-        return command.command().dispatch(this);
+        int level = command.command().dispatch(this);
+        return command.guard().required() == null ? level : Math.max(level, Feature.JOINT_CONDITIONS.level());
     }
 
     @Override

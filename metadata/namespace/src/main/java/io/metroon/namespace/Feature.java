@@ -126,7 +126,9 @@ public enum Feature {
     /** A stat tells whether a symlink has led into a snapshot. Stored replies keep that. */
     SNAPSHOT_LINKS(14),
     /** The log has the keys that encrypt the bucket and the archive. */
-    ENCRYPTION(14);
+    ENCRYPTION(14),
+    /** A guard can require the state of one entry besides its alternatives about others. */
+    JOINT_CONDITIONS(14);
 
     private final int level;
 

@@ -11,8 +11,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param tokens the sender's lock tokens; each counts only from the user who took the lock, if there are users
  * @param anyOf unless empty, at least one of these must hold
+ * @param required if present, it must hold too; needs {@link Feature#JOINT_CONDITIONS}
  */
-public record Guard(List<String> tokens, List<Alternative> anyOf) {
+public record Guard(
+        List<String> tokens,
+        List<Alternative> anyOf,
+        @Nullable Alternative required) {
     /** No lock and no condition. */
     public static final Guard NONE = new Guard(List.of(), List.of());
 
@@ -20,6 +24,11 @@ public record Guard(List<String> tokens, List<Alternative> anyOf) {
     public Guard {
         tokens = List.copyOf(tokens);
         anyOf = List.copyOf(anyOf);
+    }
+
+    /** A guard that every feature level knows. */
+    public Guard(List<String> tokens, List<Alternative> anyOf) {
+        this(tokens, anyOf, null);
     }
 
     /** The same locks without conditions, for the commands of a request after the first, which checked them. */
@@ -31,7 +40,7 @@ public record Guard(List<String> tokens, List<Alternative> anyOf) {
     public Guard with(List<String> more) {
         List<String> all = new ArrayList<>(tokens);
         all.addAll(more);
-        return more.isEmpty() ? this : new Guard(all, anyOf);
+        return more.isEmpty() ? this : new Guard(all, anyOf, required);
     }
 
     /** The command with this guard; unchanged for {@link #NONE}. */

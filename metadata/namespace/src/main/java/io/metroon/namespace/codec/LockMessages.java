@@ -62,13 +62,17 @@ final class LockMessages {
     static GuardMessage guard(Guard guard) {
         GuardMessage.Builder message = GuardMessage.newBuilder().addAllTokens(guard.tokens());
         guard.anyOf().forEach(alternative -> message.addAnyOf(alternative(alternative)));
+        if (guard.required() != null) {
+            message.setRequired(alternative(guard.required()));
+        }
         return message.build();
     }
 
     static Guard guard(GuardMessage message) {
         return new Guard(
                 message.getTokensList(),
-                message.getAnyOfList().stream().map(LockMessages::alternative).toList());
+                message.getAnyOfList().stream().map(LockMessages::alternative).toList(),
+                message.hasRequired() ? alternative(message.getRequired()) : null);
     }
 
     private static AlternativeMessage alternative(Guard.Alternative alternative) {

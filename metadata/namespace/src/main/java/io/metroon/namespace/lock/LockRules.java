@@ -160,6 +160,10 @@ public final class LockRules {
         if (!anyOf.isEmpty() && anyOf.stream().noneMatch(this::holds)) {
             throw new RefusedException(ErrorCode.ECONDITION, "no list of the If header holds");
         }
+        Guard.Alternative required = conditions.required();
+        if (required != null && !holds(required)) {
+            throw Checks.refused(ErrorCode.ECONDITION, required.path(), "is not in the state that the request expects");
+        }
     }
 
     private boolean holds(Guard.Alternative alternative) {

@@ -307,6 +307,20 @@ class LockTest {
                 new Guard.Alternative(path("/nothing"), List.of(new Guard.Term(false, null, tag))));
     }
 
+    @Test
+    void aRequiredCondition_isUnknownBelowItsLevel() {
+        Guard.Alternative unlocked = list(new Guard.Term(true, MINE, null));
+
+        assertThat(new Guard(List.of(), List.of(), unlocked)
+                        .around(Tester.file("/f"))
+                        .featureLevel())
+                .isEqualTo(14);
+        assertThat(new Guard(List.of(), List.of(unlocked))
+                        .around(Tester.file("/f"))
+                        .featureLevel())
+                .isEqualTo(1);
+    }
+
     private static Guard.Alternative list(Guard.Term... terms) {
         return new Guard.Alternative(path("/f"), List.of(terms));
     }
