@@ -89,7 +89,11 @@ public record Acl(SortedMap<Subject, Integer> rights) {
      * the attribute could hold anything: that is no list.
      */
     static @Nullable Acl of(TreeView tree, Inode inode, String attribute) {
-        byte[] text = inode.hasXattrs() ? tree.xattrs(inode).get(attribute) : null;
+        return of(inode.hasXattrs() ? tree.xattrs(inode).get(attribute) : null);
+    }
+
+    /** The list in the value of an attribute; null if it is none. */
+    static @Nullable Acl of(byte @Nullable [] text) {
         try {
             return text == null ? null : parse(text);
         } catch (RefusedException e) {

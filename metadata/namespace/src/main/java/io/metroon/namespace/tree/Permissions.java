@@ -106,6 +106,11 @@ public record Permissions(TreeView tree, @Nullable Caller caller, long scope, bo
         return (inode.mode() & GROUP_CLASS) == 0 ? null : Acl.of(tree, inode, Acl.ACCESS);
     }
 
+    /** The list that counts for an entry with this mode and this value of {@link Acl#ACCESS}. */
+    public static @Nullable Acl effectiveAcl(int mode, byte @Nullable [] list) {
+        return (mode & GROUP_CLASS) == 0 ? null : Acl.of(list);
+    }
+
     /** The rights that all users but the owner have. */
     public static int ofEverybody(TreeView tree, Inode entry) {
         Acl acl = effectiveAcl(tree, entry);

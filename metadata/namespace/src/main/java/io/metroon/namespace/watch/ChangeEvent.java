@@ -17,9 +17,15 @@ import org.jspecify.annotations.Nullable;
  * @param to where it is; absent if it is gone
  * @param inode its attributes after the change, or the last ones
  * @param hidesRights whether it may have changed who can list a directory, in a way that mode, owner and group don't show
+ * @param formerRights present if it has changed the mode, owner, group or access control list of a directory
  */
 record ChangeEvent(
-        Change.Kind kind, @Nullable Spot from, @Nullable Spot to, Inode inode, boolean hidesRights) {
+        Change.Kind kind,
+        @Nullable Spot from,
+        @Nullable Spot to,
+        Inode inode,
+        boolean hidesRights,
+        @Nullable FormerRights formerRights) {
     private static final int HEAP_BYTES = 100;
     private static final int MESSAGE_BYTES = 400;
 
@@ -66,7 +72,7 @@ record ChangeEvent(
     /** Heap that it takes, without its directories. */
     int heapBytes() {
         int names = (from == null ? 0 : from.name.length) + (to == null ? 0 : to.name.length);
-        return HEAP_BYTES + names + inode.heapBytes();
+        return HEAP_BYTES + names + inode.heapBytes() + (formerRights == null ? 0 : formerRights.heapBytes());
     }
 
     /** The length of a message about it, approximately. */

@@ -105,7 +105,7 @@ final class ChangeReader {
                         : new Reply.Changes(told, through, false);
             }
             for (LoggedRevision revision : slice) {
-                if (caller != null && revision.rights().concern(caller)) {
+                if (changesRights(revision)) {
                     // What the caller can see is now something else.
                     return told.isEmpty()
                             ? new Reply.Changes(List.of(), revision.number(), true)
@@ -125,6 +125,23 @@ final class ChangeReader {
             }
         } while (slice.size() == SLICE);
         return new Reply.Changes(told, Math.max(through, newest), false);
+    }
+
+    /** Whether the caller has other rights after a revision, and no change at or below the path tells so. */
+    private boolean changesRights(LoggedRevision revision) {
+        return (caller != null && revision.rights().concern(caller))
+                || (limited != null && revision.changes().stream().anyMatch(this::opensOrClosesTheWay));
+    }
+
+    private boolean opensOrClosesTheWay(ChangeEvent change) {
+        FormerRights former = change.formerRights();
+        Spot spot = change.to();
+        return limited != null
+                && former != null
+                && spot != null
+                && spot.depth() < watched.size()
+                && isOnPath(spot)
+                && former.differInSearch(limited, change.inode());
     }
 
     private List<Change> changes(LoggedRevision revision) {

@@ -160,21 +160,42 @@ final class ChangeRecorder implements TreeObserver {
     @Override
     public void update(LookupResult place, Inode before, Inode.Draft after) {
         if (cause.get().isVisible()) {
-            withPath(place).ifPresent(real -> note(Kind.UPDATED, real, real, after::done, hidesRights(before, after)));
+            withPath(place)
+                    .ifPresent(real -> note(
+                            Kind.UPDATED,
+                            real,
+                            real,
+                            after::done,
+                            hidesRights(before, after),
+                            formerRights(before, after)));
         }
     }
 
     /** The mode is the mask of an access control list. */
     private boolean hidesRights(Inode before, Inode.Draft after) {
-        boolean shown = after.mode != before.mode()
-                || !after.owner.equals(before.owner())
-                || !after.group.equals(before.group());
+        boolean shown = showsRights(before, after);
         if (!before.isDirectory() || !(shown || after.changesXattrs())) {
             return false;
         }
         byte[] list = tree.xattrsAfter(after).get(Acl.ACCESS);
         return (shown && list != null)
                 || !Arrays.equals(list, tree.xattrs(before).get(Acl.ACCESS));
+    }
+
+    private static boolean showsRights(Inode before, Inode.Draft after) {
+        return after.mode != before.mode()
+                || !after.owner.equals(before.owner())
+                || !after.group.equals(before.group());
+    }
+
+    private @Nullable FormerRights formerRights(Inode before, Inode.Draft after) {
+        if (!before.isDirectory() || !(showsRights(before, after) || hidesRights(before, after))) {
+            return null;
+        }
+        return new FormerRights(
+                before,
+                Permissions.effectiveAcl(tree, before),
+                Permissions.effectiveAcl(after.mode, tree.xattrsAfter(after).get(Acl.ACCESS)));
     }
 
     private Optional<LookupResult> withPath(LookupResult place) {
@@ -220,7 +241,7 @@ final class ChangeRecorder implements TreeObserver {
     }
 
     private void note(Kind kind, @Nullable LookupResult from, @Nullable LookupResult to, Supplier<Inode> inode) {
-        note(kind, from, to, inode, false);
+        note(kind, from, to, inode, false, null);
     }
 
     private void note(
@@ -228,10 +249,16 @@ final class ChangeRecorder implements TreeObserver {
             @Nullable LookupResult from,
             @Nullable LookupResult to,
             Supplier<Inode> inode,
-            boolean hidesRights) {
+            boolean hidesRights,
+            @Nullable FormerRights formerRights) {
         if (cause.get().isVisible()) {
             ChangeEvent change = new ChangeEvent(
-                    kind, from == null ? null : spot(from), to == null ? null : spot(to), inode.get(), hidesRights);
+                    kind,
+                    from == null ? null : spot(from),
+                    to == null ? null : spot(to),
+                    inode.get(),
+                    hidesRights,
+                    formerRights);
             add(change);
             outdate(change.inode());
         }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The paths that somebody watches, as a tree of names. For a change only the watchers of its path, of the directories above it
- * and, if a directory came or went, of paths below it are looked up, so the others cost nothing. Thread-safe.
+ * and, if a directory came, went or got other rights, of paths below it are looked up, so the others cost nothing. Thread-safe.
  */
 final class WatchedPaths {
     private static final int SLICE = 256;
@@ -223,7 +223,7 @@ final class WatchedPaths {
         Node entry = directory == null ? root : above == null ? null : above.at(spot.name());
         if (entry != null) {
             entry.tell(revision);
-            if (change.concernsEntriesBelow()) {
+            if (change.concernsEntriesBelow() || change.formerRights() != null) {
                 entry.tellBelow(revision);
             }
         }

@@ -325,6 +325,38 @@ class ChangeFeedTest {
                 .isEqualTo(new Reply.Changes(List.of(), changed, true));
     }
 
+    @Test
+    void aChangeOfTheRightToSearchADirectoryAbove_isAGap_andWakesTheWatcher() {
+        tester.must(directory("/d"), directory("/other"));
+        List.of(Caller.ROOT, "ada", "bob").forEach(name -> putUser(name, true, "staff"));
+        String list = "user::rwx\nuser:ada:r--\ngroup::r-x\nother::r-x\n";
+        Attributes withoutAda = new Attributes(
+                null, null, null, null, null, null, Map.of(Acl.ACCESS, new Attributes.Setting(bytes(list))), null);
+        Attributes withoutList = new Attributes(
+                null, null, null, null, null, null, Map.of(Acl.ACCESS, new Attributes.Setting(null)), null);
+        AtomicInteger woken = new AtomicInteger();
+        try (ChangeWatch watch = tester.namespace.changes().watch(path("/d"), woken::incrementAndGet)) {
+            assertThat(usersWithAGap(() -> forAWhile("/other", mode(0700), mode(0755))))
+                    .isEmpty();
+            long before = tester.namespace.revision();
+            assertThat(usersWithAGap(() -> forAWhile("/", mode(0700), mode(0755))))
+                    .containsExactly("ada", "bob");
+            assertThat(woken).hasValue(1);
+            assertThat(watch.quietUntil()).isEqualTo(before);
+        }
+        assertThat(usersWithAGap(() -> forAWhile("/", mode(0711), mode(0755)))).isEmpty();
+        assertThat(usersWithAGap(() -> forAWhile("/", withoutAda, withoutList))).containsExactly("ada");
+    }
+
+    /** Changes a directory twice. If it is above the watched one, a file there changes in between. */
+    private void forAWhile(String directory, Attributes first, Attributes then) {
+        tester.must(new Command.As(ROOT, change(directory, first)));
+        if (directory.equals("/")) {
+            tester.must(new Command.As(ROOT, content("/d/f", "changed")));
+        }
+        tester.must(new Command.As(ROOT, change(directory, then)));
+    }
+
     private void putUser(String name, boolean isNew, String group) {
         Command put = new Command.Account(new AccountChange.PutUser(name, isNew, List.of(group), bytes("hash")));
         assertThat(tester.run(new Command.As(ROOT, put))).isInstanceOf(Reply.Done.class);
@@ -372,7 +404,8 @@ class ChangeFeedTest {
                 null,
                 ChangeEvent.Spot.ROOT,
                 Inode.create(7, EntryType.FILE, 1, 1).done(),
-                false);
+                false,
+                null);
         for (long revision = 6; revision <= 200; revision++) {
             log.add(revision, 0, revision % 2 == 0 ? List.of(change) : List.of(), NewRights.NONE, 440);
         }
