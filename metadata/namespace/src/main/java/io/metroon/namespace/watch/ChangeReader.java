@@ -5,6 +5,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Change;
 import io.metroon.namespace.model.Change.Kind;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
@@ -65,19 +66,29 @@ final class ChangeReader {
         try {
             place = PathWalk.find(tree, path, false, linksMax).place();
         } catch (RefusedException e) {
-            ErrorCode code = e.code();
-            if (code == ErrorCode.ENOENT || code == ErrorCode.ENOTDIR) {
-                return;
+            FilePath end = e.path();
+            if (end == null || (e.code() != ErrorCode.ENOENT && e.code() != ErrorCode.ENOTDIR)) {
+                throw e;
             }
-            throw e;
+            // The way ends at a missing name, at a file, or at a symlink to one of these.
+            LookupResult last = PathWalk.find(tree, end, false, linksMax).place();
+            Dentry there = last.dentry();
+            if (!isReal(end, last.named()) || (there != null && there.type() == EntryType.SYMLINK)) {
+                throw throughSymlink(path);
+            }
+            return;
         }
         if (!isReal(path, place.named())) {
-            throw Checks.refused(ErrorCode.EINVAL, path, "a symlink is on the way: watch the real path");
+            throw throughSymlink(path);
         }
         Dentry dentry = place.dentry();
         if (dentry != null && dentry.isDirectory()) {
             tree.permissions().requireListable(path, dentry.inode());
         }
+    }
+
+    private static RefusedException throughSymlink(FilePath path) {
+        return Checks.refused(ErrorCode.EINVAL, path, "a symlink is on the way: watch the real path");
     }
 
     private static boolean isReal(FilePath path, @Nullable LookupResult entry) {

@@ -212,6 +212,25 @@ class ChangeFeedTest {
     }
 
     @Test
+    void aPathThroughASymlink_canNotBeWatched_alsoWhileItIsMissing() {
+        tester.must(
+                directory("/real"),
+                file("/real/f"),
+                link("/l", "real"),
+                link("/broken", "nowhere"),
+                link("/lf", "real/f"));
+
+        for (String path : List.of("/l/out/today", "/l/f/below", "/broken/f", "/lf/below")) {
+            assertThat(tester.ask(new Query.GetChanges(path(path), 0)))
+                    .as(path)
+                    .isInstanceOfSatisfying(
+                            Refusal.class, refusal -> assertThat(refusal.code()).isEqualTo(ErrorCode.EINVAL));
+        }
+        assertThat(heard("/real/f/below", file("/g"))).isEmpty();
+        assertThat(heard("/broken", delete("/broken"))).containsExactly("deleted /broken null");
+    }
+
+    @Test
     void afterARenameOfADirectory_laterChangesHaveTheNewPath() {
         tester.must(directory("/a"), directory("/a/b"), file("/a/b/f"));
 
