@@ -749,14 +749,17 @@ public final class BlockingMetroonClient implements AutoCloseable {
         return new Transaction(operations);
     }
 
-    /** The changes at and below a path, from now on; otherwise as {@link MetroonClient#watch}. */
+    /**
+     * The changes at and below a path, from now on: it waits for a node, and tells every change made after it has returned.
+     * Otherwise as {@link MetroonClient#watch}.
+     */
     public Watcher watch(String path) {
         return watch(MetroonPath.of(path), Watching.FROM_NOW);
     }
 
     /** As {@link MetroonClient#watch}. */
     public Watcher watch(MetroonPath path, long after) {
-        return new Watcher(operations.watch(path, after, Runnable::run));
+        return new Watcher(operations.begunWatch(path, after, Runnable::run));
     }
 
     /** Same as {@link #watch(MetroonPath, long)}. */
@@ -765,12 +768,12 @@ public final class BlockingMetroonClient implements AutoCloseable {
     }
 
     /**
-     * Calls an action for everything that changes at and below a path from now on, one event after the other, on the client's
-     * executor. Cancel the returned future to stop. It completes when the client is closed, and fails if the action throws or the
-     * user may not watch the path.
+     * Calls an action for everything that changes at and below a path after this call has returned, one event after the other, on
+     * the client's executor. Waits for a node. Cancel the returned future to stop. It completes when the client is closed, and fails
+     * if the action throws or the user may not watch the path.
      */
     public CompletableFuture<Void> watch(MetroonPath path, Consumer<? super WatchEvent> action) {
-        return ConsumedEvents.of(client.watch(path, Watching.FROM_NOW), action);
+        return ConsumedEvents.of(client.begunWatch(path), action);
     }
 
     /** Same as {@link #watch(MetroonPath, Consumer)}. */

@@ -457,11 +457,36 @@ final class ClientOperations {
     }
 
     Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Executor receiver, Runnable broken) {
+        return subscriber -> subscribe(path, after, new EventDelivery(subscriber, receiver), subscriber, broken);
+    }
+
+    /**
+     * For blocking callers: a subscription from now on waits until a node has said which revision that is, or until it has ended.
+     * Otherwise a change that the caller makes next could come before it.
+     */
+    Flow.Publisher<WatchEvent> begunWatch(MetroonPath path, long after, Executor receiver) {
         return subscriber -> {
             EventDelivery delivery = new EventDelivery(subscriber, receiver);
-            subscriber.onSubscribe(delivery);
-            new Watching(watching, path, after, delivery, broken).start();
+            subscribe(path, after, delivery, subscriber, () -> {});
+            if (after == Watching.FROM_NOW) {
+                try {
+                    Pending.ofRead(delivery.begun(), begun -> delivery).await();
+                } catch (MetroonException interrupted) {
+                    delivery.cancel();
+                    throw interrupted;
+                }
+            }
         };
+    }
+
+    private void subscribe(
+            MetroonPath path,
+            long after,
+            EventDelivery delivery,
+            Flow.Subscriber<? super WatchEvent> subscriber,
+            Runnable broken) {
+        subscriber.onSubscribe(delivery);
+        new Watching(watching, path, after, delivery, broken).start();
     }
 
     private Pending<HttpReply> read(String target) {

@@ -18,6 +18,7 @@ final class EventDelivery implements Flow.Subscription {
     private final Flow.Subscriber<? super WatchEvent> subscriber;
     private final Executor executor;
     private final Queue<WatchEvent> events = new ArrayDeque<>();
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
     private long demand;
     private boolean running;
@@ -28,6 +29,11 @@ final class EventDelivery implements Flow.Subscription {
     EventDelivery(Flow.Subscriber<? super WatchEvent> subscriber, Executor executor) {
         this.subscriber = subscriber;
         this.executor = executor;
+    }
+
+    /** Completes with the first event or the end, whether or not the subscriber asks for them. */
+    CompletableFuture<Void> begun() {
+        return begun;
     }
 
     /** Adds events. Completes when the subscriber has taken them. */
@@ -41,6 +47,7 @@ final class EventDelivery implements Flow.Subscription {
             taken = taken.isDone() ? new CompletableFuture<>() : taken;
             done = taken;
         }
+        begun.complete(null);
         run();
         return done;
     }
@@ -51,6 +58,7 @@ final class EventDelivery implements Flow.Subscription {
             ended = true;
             failure = cause;
         }
+        begun.complete(null);
         run();
     }
 

@@ -344,9 +344,9 @@ public final class MetroonClient implements AutoCloseable {
     }
 
     /**
-     * Tells what changes at and below a path, after a revision or, if that is -1, from now on. To follow a directory, list it and
-     * watch it after the page's revision. Survives the failure of nodes and connections; no change is lost or told twice. Ends
-     * with an error if the user may not watch the path, and without one when the client is closed.
+     * Tells what changes at and below a path, after a revision or, if that is -1, from its first event on. To follow a
+     * directory, list it and watch it after the page's revision. Survives the failure of nodes and connections; no change is lost
+     * or told twice. Ends with an error if the user may not watch the path, and without one when the client is closed.
      */
     public Flow.Publisher<WatchEvent> watch(MetroonPath path, long after) {
         return operations.watch(path, after, executor);
@@ -370,6 +370,11 @@ public final class MetroonClient implements AutoCloseable {
     /** Same as {@link #watch(MetroonPath, long, Runnable)}. */
     public Flow.Publisher<WatchEvent> watch(String path, long after, Runnable broken) {
         return watch(MetroonPath.of(path), after, broken);
+    }
+
+    /** A watch from now on, whose subscriber waits for it to begin. */
+    Flow.Publisher<WatchEvent> begunWatch(MetroonPath path) {
+        return operations.begunWatch(path, Watching.FROM_NOW, executor);
     }
 
     /** Tells a watcher that has reached the revision {@code after} how far it must get to know all changes so far, in this read mode. */

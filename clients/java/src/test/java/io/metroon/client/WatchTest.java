@@ -23,6 +23,8 @@ import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Following the changes at a path, whatever happens to nodes and connections. */
 class WatchTest {
@@ -101,6 +103,31 @@ class WatchTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aWatchFromNow_hasItsRevisionWhenItReturns(boolean consumer) {
+        cluster.node(1).fail(Fault.UNAVAILABLE, Fault.UNAVAILABLE);
+        cluster.node(2).fail(Fault.UNAVAILABLE, Fault.UNAVAILABLE);
+        cluster.stream(event("progress", 4));
+
+        Object unused = consumer
+                ? client.blocking().watch("/d", event -> {})
+                : client.blocking().watch("/d");
+
+        assertThat(watches()).filteredOn("GET /v1/watch/d"::equals).hasSize(5);
+    }
+
+    @Test
+    void aThreadThatWaitsForAWatchToBegin_canBeInterrupted() {
+        Thread.currentThread().interrupt();
+        try {
+            assertThatExceptionOfType(UnavailableException.class)
+                    .isThrownBy(() -> client.blocking().watch("/"));
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+    }
+
     @Test
     void withoutAnyNode_aWatchFailsAfterTheTimeout() {
         try (MetroonClient nobody = MetroonClient.builder()
@@ -114,12 +141,15 @@ class WatchTest {
 
     @Test
     void closingTheClient_endsItsWatches() throws InterruptedException {
-        Watcher changes = client.blocking().watch("/");
-        await().until(() -> !watches().isEmpty());
+        Watcher changes = client.blocking().watch("/", 3);
+        CompletableFuture<Watcher> beginning =
+                CompletableFuture.supplyAsync(() -> client.blocking().watch("/"));
+        await().until(() -> watches().size() >= 2);
         Thread closing = new Thread(client::close);
         closing.start();
 
         assertThat(changes.hasNext()).isFalse();
+        assertThat(beginning.join().hasNext()).isFalse();
         closing.join();
         assertThat(client.blocking().watch("/").hasNext()).isFalse();
     }
