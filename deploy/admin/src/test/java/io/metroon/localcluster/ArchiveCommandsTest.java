@@ -14,6 +14,8 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Stat;
 import io.metroon.node.MetroonNode;
+import io.metroon.node.archive.Archive;
+import io.metroon.node.archive.History;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.config.ClusterBootstrap;
@@ -40,6 +42,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,6 +55,8 @@ import org.junit.jupiter.api.io.TempDir;
 class ArchiveCommandsTest {
     private static final String PASSWORD = "a long password";
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final List<NodeConfig.Addresses> MEMBERS =
+            List.of(new NodeConfig.Addresses(1, Address.loopback(0), Address.loopback(0)));
 
     @TempDir
     Path temporary;
@@ -67,11 +72,9 @@ class ArchiveCommandsTest {
     @Test
     void aDeletedDirectory_comesBackAsItWas_andDrillsAreReported() throws Exception {
         String archive = temporary.resolve("archive").toString();
-        List<NodeConfig.Addresses> members =
-                List.of(new NodeConfig.Addresses(1, Address.loopback(0), Address.loopback(0)));
         Path data = temporary.resolve("data");
-        new ClusterBootstrap(members).format(1, data);
-        NodeConfig config = new NodeConfig(1, data, members);
+        new ClusterBootstrap(MEMBERS).format(1, data);
+        NodeConfig config = new NodeConfig(1, data, MEMBERS);
 
         // Only the stop writes these changes.
         String first = start(config.withArchive(new ArchiveSettings(archive, 60, 0, 0, 0)));
@@ -127,6 +130,58 @@ class ArchiveCommandsTest {
             assertThat(fs.list("/").entries()).hasSize(1);
             assertThat(fs.list("/shared").entries()).hasSize(1);
         }
+    }
+
+    @Test
+    void anArchiveThatVanishesDuringARestart_isAnAlarm() throws Exception {
+        String first = startArchiving(false, config -> config);
+        vertx.undeploy(first).await();
+        Path archive = temporary.resolve("archive");
+        Files.move(archive, temporary.resolve("away"));
+        start(archiving(false));
+
+        await().atMost(Duration.ofSeconds(20)).until(() -> run("status"), status -> status.contains("has vanished"));
+        assertThat(archive).doesNotExist();
+    }
+
+    private NodeConfig archiving(boolean copyBucket) {
+        return new NodeConfig(1, temporary.resolve("data"), MEMBERS)
+                .withArchive(new ArchiveSettings(temporary.resolve("archive").toString(), 1, 0, 0, 0, copyBucket));
+    }
+
+    private String startArchiving(boolean copyBucket, UnaryOperator<NodeConfig> settings) throws Exception {
+        new ClusterBootstrap(MEMBERS).format(1, temporary.resolve("data"));
+        String deployment = start(settings.apply(archiving(copyBucket)));
+        await().atMost(TIMEOUT).until(() -> run(Map.of(), "status").contains("  revisions "));
+        await().atMost(TIMEOUT)
+                .until(() ->
+                        run(Map.of(), "user", "add", "root", "--password-stdin").startsWith("0 "));
+        try (BlockingMetroonClient fs = client()) {
+            archived(fs);
+        }
+        return deployment;
+    }
+
+    /** The location of the archive, once it has all changes. */
+    private String archived(BlockingMetroonClient fs) throws Exception {
+        long revision = fs.cluster().revision();
+        String location = temporary.resolve("archive").toString();
+        try (Archive archive = Archive.open(location)) {
+            await().atMost(TIMEOUT).until(() -> History.of(archive, null).newest() >= revision);
+        }
+        return location;
+    }
+
+    private HttpRequest.Builder asRoot(String target) {
+        String login = Base64.getEncoder().encodeToString(("root:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
+        return HttpRequest.newBuilder(URI.create(url + target)).header("Authorization", "Basic " + login);
+    }
+
+    private static HttpResponse<String> send(HttpRequest request) throws Exception {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .build()
+                .send(request, HttpResponse.BodyHandlers.ofString());
     }
 
     private static void fill(BlockingMetroonClient fs) {
@@ -200,13 +255,8 @@ class ArchiveCommandsTest {
     }
 
     private double lastPassedDrill() throws Exception {
-        String login = Base64.getEncoder().encodeToString(("root:" + PASSWORD).getBytes(StandardCharsets.UTF_8));
-        HttpRequest request = HttpRequest.newBuilder(URI.create(url + "/metrics"))
-                .header("Authorization", "Basic " + login)
-                .build();
         String name = "metroon_archive_drill_passed_seconds ";
-        return HttpClient.newHttpClient()
-                .send(request, HttpResponse.BodyHandlers.ofString())
+        return send(asRoot("/metrics").build())
                 .body()
                 .lines()
                 .filter(line -> line.startsWith(name))

@@ -238,6 +238,9 @@ final class CommandLevel implements Command.Handler<Integer> {
         if (command.change() instanceof ContentChange.SetKeys) {
             return Feature.ENCRYPTION.level();
         }
+        if (command.change() instanceof ContentChange.UseArchive) {
+            return Feature.RECORDED_ARCHIVE.level();
+        }
         boolean ofMembers =
                 command.change() instanceof ContentChange.EndMove || command.change() instanceof ContentChange.Declare;
         return (ofMembers ? Feature.AGREED_RETENTION : Feature.DEAD_CHUNKS).level();

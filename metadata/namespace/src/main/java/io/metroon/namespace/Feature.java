@@ -128,7 +128,9 @@ public enum Feature {
     /** The log has the keys that encrypt the bucket and the archive. */
     ENCRYPTION(14),
     /** A guard can require the state of one entry besides its alternatives about others. */
-    JOINT_CONDITIONS(14);
+    JOINT_CONDITIONS(14),
+    /** The log says where the archive has begun, so that no leader takes one that has vanished for a new one. */
+    RECORDED_ARCHIVE(14);
 
     private final int level;
 

@@ -45,6 +45,7 @@ public final class Archive implements AutoCloseable {
 
     private static final String ENCRYPTED = "encrypted/";
     private static final String OWNER = "owner";
+    private static final String BEGIN = "begin";
     private static final String HEAD = "head";
     private static final String DRILL = "drill";
     private static final String BUCKET = "bucket";
@@ -198,7 +199,7 @@ public final class Archive implements AutoCloseable {
     /**
      * Makes sure that the archive belongs to this cluster.
      *
-     * @return the number of its histories; 0 if it is new
+     * @return the number of its histories; 0 if there is no archive
      */
     int claim(String cluster, long epoch) throws IOException {
         Owner owner = owner().orElse(null);
@@ -211,17 +212,24 @@ public final class Archive implements AutoCloseable {
             throw new IOException(
                     "it may have changes that recover-quorum gave up; keep it, and set another archive.location");
         }
-        if (owner == null) {
-            begin(cluster);
-        }
-        if (owner == null || owner.epoch() < epoch) {
-            put(root, OWNER, new Owner(cluster, epoch, owner == null ? 1 : owner.histories()).encode());
+        if (owner != null && owner.epoch() < epoch) {
+            put(root, OWNER, new Owner(cluster, epoch, owner.histories()).encode());
         }
         return owner == null ? 0 : owner.histories();
     }
 
-    /** A location has the archive of one cluster, whether plain or encrypted. */
-    private void begin(String cluster) throws IOException {
+    /**
+     * Makes a new archive. A location has that of one cluster, whether plain or encrypted.
+     *
+     * @param existed whether the cluster has had one here. A share that is not mounted looks like an emptied one, so then only the
+     *     operator can allow it
+     */
+    void begin(String cluster, long epoch, boolean existed) throws IOException {
+        boolean allowed = location.has(BEGIN);
+        if (existed && !allowed && !followsPlain()) {
+            throw new IOException("it has vanished from archive.location. Mount it or put it back; to begin a new one"
+                    + " instead, create an empty file \"" + BEGIN + "\" there");
+        }
         if (isEncrypted()
                 ? new Archive(location)
                         .owner()
@@ -232,6 +240,10 @@ public final class Archive implements AutoCloseable {
         }
         if (keys instanceof PublishedKeys published) {
             published.publishAgain();
+        }
+        put(root, OWNER, new Owner(cluster, epoch, 1).encode());
+        if (allowed) {
+            location.delete(BEGIN);
         }
     }
 

@@ -2,6 +2,8 @@ package io.metroon.node.archive;
 
 import io.metroon.content.LackingChunks;
 import io.metroon.content.Transfers;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.extent.ChunkSpace;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.RetentionSettings;
@@ -120,6 +122,9 @@ final class ArchiveWriter {
             return new TreeMap<>();
         }
 
+        /** Puts the place of the archive into the log. Blocks. */
+        default void recordArchive(String place) throws IOException {}
+
         /** Keeps the node from deleting chunks. */
         NodeContent.Hold hold();
 
@@ -162,6 +167,7 @@ final class ArchiveWriter {
             }
             steppedMillis = nowMillis;
             Catalog known = refresh(true).orElseThrow();
+            recordPlace();
             noteRivals(nowMillis);
             followsPlain = (followsPlain || !lookedForPlain) && archive.followsPlain();
             lookedForPlain = true;
@@ -188,6 +194,23 @@ final class ArchiveWriter {
         } catch (IOException | RuntimeException e) {
             logAlarm = logged(logAlarm, "the archive can't be written: " + reason(e));
             failing = true;
+        }
+    }
+
+    private boolean isRecorded() {
+        return new ChunkSpace(namespace.state().view())
+                .hasArchive(source.cluster(), retention.own().archive());
+    }
+
+    /** Only the log can tell the next leader that there must be an archive. */
+    private void recordPlace() {
+        try {
+            if (Feature.RECORDED_ARCHIVE.isIn(namespace.featureLevel()) && !isRecorded()) {
+                source.recordArchive(retention.own().archive());
+            }
+        } catch (IOException e) {
+            // A cluster that takes no changes still needs its last ones archived.
+            LOG.debug("the place of the archive is not in the log yet", e);
         }
     }
 
@@ -247,7 +270,11 @@ final class ArchiveWriter {
     /** What the history has that is to be continued; empty if there is none and none may be begun. */
     private Optional<Catalog> refresh(boolean mayBranch) throws IOException {
         int count = archive.claim(source.cluster(), source.epoch());
-        if (count == 0) {
+        if (count == 0 && !mayBranch) {
+            return Optional.empty();
+        } else if (count == 0) {
+            source.catchUp();
+            archive.begin(source.cluster(), source.epoch(), continued || isRecorded());
             LOG.info("a new archive begins at {}", settings.location());
         }
         if (maintenance != null && maintenance.isDone()) {

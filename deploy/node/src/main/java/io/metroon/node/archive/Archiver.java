@@ -223,6 +223,11 @@ public final class Archiver implements AutoCloseable {
         }
 
         @Override
+        public void recordArchive(String place) throws IOException {
+            content.recordArchive(place);
+        }
+
+        @Override
         public NodeContent.Hold hold() {
             return content.hold();
         }

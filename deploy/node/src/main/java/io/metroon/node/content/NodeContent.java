@@ -297,6 +297,11 @@ public final class NodeContent {
         return settings.agreed();
     }
 
+    /** Tells all members where the archive is. Blocks. */
+    public void recordArchive(String place) throws IOException {
+        log.apply(new ContentChange.UseArchive(replica.cluster(), place));
+    }
+
     /** For how long the chunks of the current state will stay at least. An earlier release promises nothing. Reads a few rows. */
     public long promisedMillis() {
         return log.has(Feature.DEAD_CHUNKS) ? holdings.retention().keepMillis() : 0;

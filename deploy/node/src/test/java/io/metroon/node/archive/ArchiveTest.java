@@ -60,6 +60,9 @@ class ArchiveTest implements ArchiveWriter.Source {
     private int reads;
     private long skewMillis;
     private long doubtedFrom = Long.MAX_VALUE;
+    /** Whether the place of the archive goes into the log, which takes a revision. */
+    private boolean records;
+
     private String locked = "";
     private Optional<String> bucket = Optional.empty();
     private Archive archive;
@@ -267,6 +270,59 @@ class ArchiveTest implements ArchiveWriter.Source {
     }
 
     @Test
+    void anArchiveThatHasVanished_isAnAlarm_andKeepsItsChunksUntilItIsBack(@TempDir Path away) throws IOException {
+        bucket = Optional.of("s3://files/one");
+        records = true;
+        put("/a", 1);
+        settle();
+        Files.move(directory, away.resolve("share"));
+        put("/a", 2);
+
+        for (ArchiveWriter each : List.of(writer, leader(0))) {
+            writer = each;
+            settle();
+            assertThat(writer.oldestRevision()).isLessThanOrEqualTo(1);
+            assertThat(writer.alarms()).singleElement().asString().contains("has vanished");
+        }
+        leader(0).flush();
+        assertThat(directory).doesNotExist();
+
+        Files.move(away.resolve("share"), directory);
+        settle();
+        assertThat(writer.alarms()).isEmpty();
+        assertThat(writer.status().ranges()).map(ArchiveStatus.Range::to).containsExactly(namespace.revision());
+    }
+
+    @Test
+    void anotherLocation_andARestoredCluster_beginAnArchiveUnasked(@TempDir Path away) throws IOException {
+        apply(new Command.Content(new ContentChange.UseArchive(cluster, "/former")));
+        records = true;
+        for (String next : List.of(cluster, "restored")) {
+            Files.move(directory, away.resolve(next));
+            cluster = next;
+            writer = leader(0);
+            settle();
+
+            assertThat(writer.alarms()).isEmpty();
+            requireExact(namespace.revision());
+        }
+    }
+
+    @Test
+    void anArchiveThatWasEmptiedOnPurpose_beginsAgainOnce(@TempDir Path away) throws IOException {
+        put("/a", 1);
+        Files.move(directory, away.resolve("first"));
+        settle();
+        assertThat(writer.alarms()).singleElement().asString().contains("has vanished", "\"begin\"");
+        Files.createFile(Files.createDirectory(directory).resolve("begin"));
+        settle();
+
+        assertThat(writer.alarms()).isEmpty();
+        assertThat(directory.resolve("begin")).doesNotExist();
+        requireExact(2);
+    }
+
+    @Test
     void aLostChunk_isAnAlarmOfEveryLeader_unlessItsCommandWasRefused() {
         content.remove(put("/no/such/directory", 1));
         content.remove(put("/a", 1));
@@ -377,6 +433,13 @@ class ArchiveTest implements ArchiveWriter.Source {
     @Override
     public Optional<byte[]> read(Chunk chunk) {
         return Optional.ofNullable(content.get(chunk));
+    }
+
+    @Override
+    public void recordArchive(String place) {
+        if (records) {
+            apply(new Command.Content(new ContentChange.UseArchive(cluster, place)));
+        }
     }
 
     @Override

@@ -160,6 +160,7 @@ class EncryptedArchiveTest implements ArchiveWriter.Source, KeySource {
         for (Path object : objects("")) {
             Files.delete(object);
         }
+        Files.createFile(directory.resolve("begin"));
         settle(writer);
         requireExact(3);
     }

@@ -15,6 +15,7 @@ import io.metroon.namespace.wire.PackMessage;
 import io.metroon.namespace.wire.PackedMessage;
 import io.metroon.namespace.wire.RunMessage;
 import io.metroon.namespace.wire.SetKeysMessage;
+import io.metroon.namespace.wire.UseArchiveMessage;
 import io.metroon.namespace.wire.UseBucketMessage;
 import java.util.List;
 
@@ -51,6 +52,9 @@ final class ContentMessages {
             return message.setDeclare(declare(declare));
         } else if (change instanceof ContentChange.SetKeys set) {
             return message.setSetKeys(setKeys(set));
+        } else if (change instanceof ContentChange.UseArchive archive) {
+            return message.setUseArchive(
+                    UseArchiveMessage.newBuilder().setCluster(archive.cluster()).setPlace(archive.place()));
         }
         ContentChange.UseBucket use = (ContentChange.UseBucket) change;
         return message.setUseBucket(UseBucketMessage.newBuilder()
@@ -91,6 +95,10 @@ final class ContentMessages {
             case END_MOVE -> new ContentChange.EndMove(message.getEndMove());
             case DECLARE -> declare(message.getDeclare());
             case SET_KEYS -> setKeys(message.getSetKeys());
+            case USE_ARCHIVE ->
+                new ContentChange.UseArchive(
+                        message.getUseArchive().getCluster(),
+                        message.getUseArchive().getPlace());
             case CHANGE_NOT_SET -> throw new IllegalArgumentException("unknown change of content");
         };
     }

@@ -67,6 +67,19 @@ public record ChunkSpace(View view) {
                 new ExtentKey.Moved(), new ByteWriter(40).string(end.cluster()).toBytes());
     }
 
+    /** Whether the last archive that a cluster has written is at a place. */
+    public boolean hasArchive(String cluster, String place) {
+        return ofCluster(new ExtentKey.Archive(), cluster)
+                .filter(in -> in.string().equals(place))
+                .isPresent();
+    }
+
+    public static void useArchive(Rows rows, ContentChange.UseArchive use) {
+        rows.putPayload(
+                new ExtentKey.Archive(),
+                new ByteWriter(128).string(use.cluster()).string(use.place()).toBytes());
+    }
+
     /** What a member of a cluster has declared. */
     public Optional<RetentionSettings> declared(String cluster, int node) {
         return ofCluster(new ExtentKey.Declared(node), cluster)

@@ -114,6 +114,14 @@ public interface ExtentKey {
         }
     }
 
+    /** The cluster that has last begun or found an archive, and the place of that. */
+    record Archive() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.SPACE.tagged('R');
+        }
+    }
+
     /** A member → its cluster, and its settings of retention. */
     record Declared(int node) implements RowKey {
         @Override

@@ -50,6 +50,13 @@ public sealed interface ContentChange {
     /** The bucket of a cluster has every chunk that its disks had. */
     record EndMove(String cluster) implements ContentChange {}
 
+    /**
+     * The archive of a cluster exists.
+     *
+     * @param place its location without parameters
+     */
+    record UseArchive(String cluster, String place) implements ContentChange {}
+
     /** Records how long a member lets retention locks hold. */
     record DeclareLockBound(String cluster, int node, long millis) implements ContentChange {}
 

@@ -93,6 +93,8 @@ public record ContentHandler(Tree tree, LockRules locks) {
             StoredKeys.set(tree.rows(), set);
         } else if (change instanceof ContentChange.Declare declare) {
             ChunkSpace.declare(tree.rows(), declare);
+        } else if (change instanceof ContentChange.UseArchive archive) {
+            ChunkSpace.useArchive(tree.rows(), archive);
         } else {
             ChunkSpace.use(tree.rows(), (ContentChange.UseBucket) change);
         }

@@ -129,6 +129,7 @@ class CommandCodecTest {
                 new Command.Content(new ContentChange.Packed(List.of(3L), 4)),
                 new Command.Content(new ContentChange.UseBucket("c", "s3://b", true)),
                 new Command.Content(new ContentChange.EndMove("c")),
+                new Command.Content(new ContentChange.UseArchive("c", "/a")),
                 new Command.Content(new ContentChange.SetKeys(
                         "c", new Keyring(List.of(new DataKey(new byte[32])), List.of("age1"), true))),
                 new Command.Content(new ContentChange.Declare("c", 2, new RetentionSettings(3, -1, "/a", 4, 5, true))),
