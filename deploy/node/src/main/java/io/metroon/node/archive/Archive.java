@@ -54,6 +54,7 @@ public final class Archive implements AutoCloseable {
     private static final byte[] MARKER = {'\n'};
     private static final Pattern OWNER_FORM = Pattern.compile(
             "metroon archive [12]\ncluster (\\S+)\nepoch ([0-9]{1,18})\n(?:histories ([1-9][0-9]{0,5})\n)?");
+    private static final Pattern HEAD_FORM = Pattern.compile("\\S+ \\S+ ([0-9]{1,18})\n");
     private static final Pattern NUMBERED = Pattern.compile("([0-9]{16})-([0-9]{16})-([0-9]{16})");
 
     /** All objects at the location. An encrypted archive is in a directory of it, perhaps beside a plain one from before. */
@@ -269,16 +270,19 @@ public final class Archive implements AutoCloseable {
         }
     }
 
-    /** The revision up to which the writer of an encrypted history has signed it; 0 for a plain one. */
+    /** The revision up to which the writer has signed this history. 0 for a plain one without a sign, as the first writers left it. */
     long signedRevision() throws IOException {
-        if (!isEncrypted()) {
+        Optional<String> sign = text(store, HEAD);
+        if (sign.isEmpty() && !isEncrypted()) {
             return 0;
         }
-        String sign = text(store, HEAD)
-                .orElseThrow(() ->
-                        new DamagedException(describe(HEAD) + " is missing, so its last segments may be too", null))
-                .strip();
-        return Long.parseLong(sign.substring(sign.lastIndexOf(' ') + 1));
+        Matcher fields = HEAD_FORM.matcher(sign.orElse(""));
+        if (!fields.matches()) {
+            throw new DamagedException(
+                    describe(HEAD) + (sign.isEmpty() ? " is missing, so its last segments may be too" : " is damaged"),
+                    null);
+        }
+        return Long.parseLong(fields.group(1));
     }
 
     /** The bucket with those chunks of this history that the archive lacks; empty if all were copied. */

@@ -86,7 +86,7 @@ public final class History {
     }
 
     /**
-     * The same, unless somebody has cut the end off an encrypted history.
+     * The same, unless the end of the history is missing.
      *
      * @throws IOException if its writer has signed for more
      */

@@ -270,6 +270,21 @@ class ArchiveTest implements ArchiveWriter.Source {
     }
 
     @Test
+    void aMissingEnd_isNamed_unlessTheHeadIsGoneToo() throws IOException {
+        put("/a", 1);
+        settle();
+        assertThat(History.of(archive, null).requireNewest()).isEqualTo(2);
+        Files.delete(directory.resolve(Archive.name(archive.catalog().segments().get(1))));
+        History history = History.of(archive, null);
+
+        assertThatThrownBy(history::requireNewest).hasMessageContaining("had revision 2, and its last segments");
+        Files.writeString(directory.resolve("head"), "rot");
+        assertThatThrownBy(history::requireNewest).hasMessageContaining("head is damaged");
+        Files.delete(directory.resolve("head"));
+        assertThat(history.requireNewest()).isEqualTo(1);
+    }
+
+    @Test
     void anArchiveThatHasVanished_isAnAlarm_andKeepsItsChunksUntilItIsBack(@TempDir Path away) throws IOException {
         bucket = Optional.of("s3://files/one");
         records = true;
