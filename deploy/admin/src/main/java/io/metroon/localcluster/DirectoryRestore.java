@@ -17,6 +17,9 @@ import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
+import io.metroon.namespace.model.object.ObjectAcl;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.query.StateReader;
 import io.metroon.node.archive.Archive;
 import java.io.IOException;
@@ -40,6 +43,8 @@ import org.jspecify.annotations.Nullable;
 public final class DirectoryRestore {
     private static final int BATCH_OPERATIONS_MAX = 500;
     private static final long BATCH_BYTES_MAX = 512 << 10;
+    private static final int OTHERS_READ = 0004;
+    private static final String PROPERTY_PREFIX = HiddenAttributes.PREFIX + "dav.";
 
     private final ArchivedState state;
     private final StateReader past;
@@ -54,14 +59,18 @@ public final class DirectoryRestore {
     private long batchBytes;
     private long entries;
     private long properties;
+    private long objects;
+    private long withheld;
 
     /**
      * What was copied.
      *
      * @param entries of all types
      * @param propertiesLeftOut WebDAV properties, which the client can't set
+     * @param objectsLeftOut entries with headers, tags or settings of S3, which it can't set either
+     * @param closed entries that were withheld from the public, and that other users can't read in the copy
      */
-    public record Copied(long entries, long propertiesLeftOut) {}
+    public record Copied(long entries, long propertiesLeftOut, long objectsLeftOut, long closed) {}
 
     /** Only a superuser's client can give entries their former owners. */
     public DirectoryRestore(ArchivedState state, BlockingMetroonClient cluster) {
@@ -108,7 +117,7 @@ public final class DirectoryRestore {
             throw LocalClusterException.refused(
                     e.code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
         }
-        return new Copied(entries, properties);
+        return new Copied(entries, properties, objects, withheld);
     }
 
     private void copy(FilePath from, Stat stat, MetroonPath to) {
@@ -141,6 +150,7 @@ public final class DirectoryRestore {
         } else {
             copyFile(from, stat, to);
         }
+        count(stat.xattrs().keySet());
         // Last, since new entries change a directory's time and inherit from it.
         copyAttributes(stat, to);
     }
@@ -221,14 +231,27 @@ public final class DirectoryRestore {
             bytes += stat.layout().length;
         }
         for (Map.Entry<String, byte[]> xattr : stat.xattrs().entrySet()) {
-            if (HiddenAttributes.has(xattr.getKey())) {
-                properties++;
-            } else {
+            if (!HiddenAttributes.has(xattr.getKey())) {
                 attributes = attributes.xattr(xattr.getKey(), Octets.of(xattr.getValue()));
                 bytes += xattr.getKey().length() + xattr.getValue().length;
             }
         }
         add(new Operation.SetAttributes(to, false, attributes, Precondition.NONE), bytes);
+        if (stat.xattrs().containsKey(ObjectAcl.WITHHELD_MARK)) {
+            // No client can set that mark, so the mode must close the copy. In a step of its own, since an ACL sets the
+            // mode too.
+            add(
+                    new Operation.SetAttributes(
+                            to, false, Attributes.NONE.mode(stat.mode() & ~OTHERS_READ), Precondition.NONE),
+                    0);
+        }
+    }
+
+    private void count(Set<String> xattrs) {
+        properties +=
+                xattrs.stream().filter(name -> name.startsWith(PROPERTY_PREFIX)).count();
+        objects += xattrs.contains(ObjectInfo.XATTR) || xattrs.stream().anyMatch(ObjectSetting::isStoredIn) ? 1 : 0;
+        withheld += xattrs.contains(ObjectAcl.WITHHELD_MARK) ? 1 : 0;
     }
 
     private void add(Operation operation, long bytes) {

@@ -3,6 +3,8 @@ package io.metroon.localcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.metroon.cli.Main;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.Attributes;
@@ -20,6 +22,8 @@ import io.metroon.node.config.Address;
 import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.node.config.S3ServerSettings;
+import io.metroon.testing.Ports;
 import io.vertx.core.Vertx;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -49,6 +53,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
+import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
+import software.amazon.awssdk.core.sync.RequestBody;
+import software.amazon.awssdk.http.apache5.Apache5HttpClient;
+import software.amazon.awssdk.regions.Region;
+import software.amazon.awssdk.services.s3.S3Client;
 
 /** {@code restore}, {@code drill} and {@code status} with a node that archives, all in this process. */
 @Tag("full")
@@ -133,6 +143,42 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    void anObjectThatWasWithheld_doesNotComeBackPublic() throws Exception {
+        int port = Ports.freeBlock(1);
+        startArchiving(false, config -> config.withS3(new S3ServerSettings(port, null, null, null)));
+        String site = "http://127.0.0.1:" + port;
+        try (BlockingMetroonClient fs = client();
+                S3Client s3 = s3(site)) {
+            s3.createBucket(request -> request.bucket("site"));
+            s3.putBucketPolicy(request -> request.bucket("site").policy("""
+                    {"Version": "2012-10-17", "Statement": [
+                      {"Effect": "Allow", "Principal": "*", "Action": "s3:GetObject", "Resource": "arn:aws:s3:::site/*"}]}"""));
+            s3.putObject(request -> request.bucket("site").key("p/open"), RequestBody.fromString("open"));
+            fs.createDirectory("/site/p/d");
+            List<String> closed = List.of("/file", "/listed", "/d/file");
+            closed.forEach(key -> fs.putContent("/site/p" + key, "secret"));
+            fs.setXattr("/site/p/listed", "system.acl", "user::rw-\nuser:ann:rw-\ngroup::r--\nother::r--");
+            assertThat(run("snapshot", "create", "/site", "s")).startsWith("0 ");
+            List.of("/file", "/listed", "/d").forEach(key -> fs.setMode("/site/p" + key, 0700));
+            assertThat(run("snapshot", "rollback", "/site", "s")).startsWith("0 ");
+
+            String printed = run("restore", archived(fs), "--path", "/site/p", "--to", "/site/copy");
+
+            for (String top : List.of("/site/p", "/site/copy")) {
+                assertThat(statusOf(site + top + "/open")).isEqualTo(200);
+                for (String key : closed) {
+                    assertThat(statusOf(site + top + key)).as(top + key).isEqualTo(403);
+                }
+            }
+            assertThat(fs.stat("/site/copy/listed").mode()).isEqualTo(0660);
+            assertThat(printed)
+                    .startsWith("0 ")
+                    .contains("Closed to other users: 3 entries", "S3's metadata of ")
+                    .doesNotContain("WebDAV");
+        }
+    }
+
+    @Test
     void anArchiveThatVanishesDuringARestart_isAnAlarm() throws Exception {
         String first = startArchiving(false, config -> config);
         vertx.undeploy(first).await();
@@ -170,6 +216,27 @@ class ArchiveCommandsTest {
             await().atMost(TIMEOUT).until(() -> History.of(archive, null).newest() >= revision);
         }
         return location;
+    }
+
+    private S3Client s3(String endpoint) throws Exception {
+        HttpRequest request = asRoot("/v1/s3/keys")
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString("{}"))
+                .build();
+        JsonNode key = new JsonMapper().readTree(send(request).body());
+        return S3Client.builder()
+                .endpointOverride(URI.create(endpoint))
+                .forcePathStyle(true)
+                .region(Region.US_EAST_1)
+                .credentialsProvider(StaticCredentialsProvider.create(AwsBasicCredentials.create(
+                        key.get("accessKeyId").asText(),
+                        key.get("secretAccessKey").asText())))
+                .httpClientBuilder(Apache5HttpClient.builder())
+                .build();
+    }
+
+    private static int statusOf(String url) throws Exception {
+        return send(HttpRequest.newBuilder(URI.create(url)).build()).statusCode();
     }
 
     private HttpRequest.Builder asRoot(String target) {

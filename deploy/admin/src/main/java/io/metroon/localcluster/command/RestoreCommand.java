@@ -194,15 +194,26 @@ public final class RestoreCommand extends LocalCommand {
         MetroonPath target = to == null ? from : to;
         try (MetroonClient client = cluster.bulk().discovery(false).build()) {
             DirectoryRestore.Copied copied = new DirectoryRestore(state, client.blocking()).copy(from, target);
-            String done = "Restored " + from + " of revision " + state.header().revision() + " to " + target + ", "
-                    + (copied.entries() == 1 ? "1 entry" : copied.entries() + " entries");
-            return copied.propertiesLeftOut() == 0
-                    ? List.of(done)
-                    : List.of(
-                            done,
-                            "Left out: " + copied.propertiesLeftOut()
-                                    + " WebDAV properties; a restore with --data has them");
+            List<String> lines = new ArrayList<>(List.of("Restored " + from + " of revision "
+                    + state.header().revision() + " to " + target + ", " + entries(copied.entries())));
+            if (copied.propertiesLeftOut() > 0) {
+                lines.add("Left out: " + copied.propertiesLeftOut()
+                        + " WebDAV properties; a restore with --data has them");
+            }
+            if (copied.objectsLeftOut() > 0) {
+                lines.add("Left out: S3's metadata of " + entries(copied.objectsLeftOut())
+                        + "; a restore with --data has it");
+            }
+            if (copied.closed() > 0) {
+                lines.add("Closed to other users: " + entries(copied.closed())
+                        + " that S3 withheld from the public; chmod o+r opens them");
+            }
+            return lines;
         }
+    }
+
+    private static String entries(long count) {
+        return count == 1 ? "1 entry" : count + " entries";
     }
 
     /** Where the new cluster has another secret, the old one can serve as its {@code s3.keyFile}. */
