@@ -2,6 +2,7 @@ package io.metroon.localcluster;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
@@ -19,6 +20,7 @@ import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.query.StateReader;
 import io.metroon.node.archive.Archive;
@@ -38,9 +40,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies one directory of a past state into a running cluster, as a client. The copy is built in a directory that only the caller can
- * enter, and gets its name in one step when it is complete. For one use.
+ * enter, and gets its name when it is complete: in one step, unless it is too large for a directory with versions. For one use.
  */
 public final class DirectoryRestore {
+    private static final Attributes CLOSED = Attributes.NONE.mode(0700);
     private static final int BATCH_OPERATIONS_MAX = 500;
     private static final long BATCH_BYTES_MAX = 512 << 10;
     private static final int OTHERS_READ = 0004;
@@ -88,28 +91,18 @@ public final class DirectoryRestore {
         if (cluster.exists(to)) {
             throw LocalClusterException.refused("EEXIST", to + " exists: move it away, or restore beside it with --to");
         }
-        MetroonPath staging = to.parent().resolve(".restoring-" + UUID.randomUUID());
+        MetroonPath staging = to.parent().resolve(stagingPrefix(to.parent()) + "restoring-" + UUID.randomUUID());
         MetroonPath copy = staging.resolve(to.name());
         try {
             FilePath source = new FilePath(
                     from.names().stream().map(name -> Name.of(name.toBytes())).toList());
             Stat top = past.stat(source);
-            Attributes closed = Attributes.NONE.mode(0700);
-            Set<String> inherited = cluster.execute(
-                            Operation.Create.directory(staging).with(closed))
-                    .stat()
-                    .orElseThrow()
-                    .xattrs()
-                    .keySet();
+            createClosed(staging);
             try {
-                // Else the copies would inherit a default access control list that the originals did not have.
-                for (String name : inherited) {
-                    closed = closed.removeXattr(name);
-                }
-                cluster.setAttributes(staging, closed);
+                dropInherited(staging);
                 copy(source, top, copy);
                 send();
-                cluster.rename(copy, to, RenameMode.NOREPLACE);
+                move(source, top, copy, to);
             } finally {
                 cluster.delete(staging, true);
             }
@@ -118,6 +111,70 @@ public final class DirectoryRestore {
                     e.code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
         }
         return new Copied(entries, properties, objects, withheld);
+    }
+
+    /** Only the directory of an upload has no versions. In any other, each step of the copy would leave one, perhaps locked. */
+    private String stagingPrefix(MetroonPath parent) {
+        try {
+            return cluster.versions().status(parent).directory().isPresent() ? ObjectKey.UPLOAD_PREFIX : ".";
+        } catch (io.metroon.client.RefusedException refused) {
+            // An earlier release has no such route.
+            if (refused.status() == 404) {
+                return ".";
+            }
+            throw refused;
+        }
+    }
+
+    private void createClosed(MetroonPath directory) {
+        cluster.execute(Operation.Create.directory(directory).with(CLOSED));
+    }
+
+    /** Else the copies would get access control lists that the originals did not have. */
+    private void dropInherited(MetroonPath directory) {
+        Attributes closed = CLOSED;
+        for (String name : cluster.stat(directory).xattrs().keySet()) {
+            closed = closed.removeXattr(name);
+        }
+        cluster.setAttributes(directory, closed);
+    }
+
+    /** Where versions are kept, one step moves only so many entries. A directory with more is made anew, and filled in parts. */
+    private void move(FilePath source, Stat stat, MetroonPath from, MetroonPath to) {
+        try {
+            cluster.rename(from, to, RenameMode.NOREPLACE);
+            return;
+        } catch (io.metroon.client.RefusedException refused) {
+            if (!refused.is(ErrorCode.E2BIG) || stat.type() != EntryType.DIRECTORY) {
+                throw refused;
+            }
+        }
+        createClosed(to);
+        dropInherited(to);
+        forEachEntry(source, entry -> {
+            Octets name = Octets.of(entry.name().toBytes());
+            if (entry.stat().type() == EntryType.DIRECTORY) {
+                move(source.child(entry.name()), entry.stat(), from.resolve(name), to.resolve(name));
+            } else {
+                MetroonPath target = to.resolve(name);
+                add(
+                        new Operation.Rename(from.resolve(name), target, RenameMode.NOREPLACE),
+                        target.encoded().length());
+            }
+        });
+        // The directory opens only if no rename has failed.
+        send();
+        cluster.delete(from);
+        copyAttributes(stat, to);
+        send();
+    }
+
+    private void forEachEntry(FilePath directory, Consumer<Reply.Entry> action) {
+        List<Reply.Entry> page = past.entries(directory, null);
+        while (!page.isEmpty()) {
+            page.forEach(action);
+            page = past.entries(directory, page.get(page.size() - 1).name());
+        }
     }
 
     private void copy(FilePath from, Stat stat, MetroonPath to) {
@@ -130,16 +187,12 @@ public final class DirectoryRestore {
         }
         if (stat.type() == EntryType.DIRECTORY) {
             add(Operation.Create.directory(to), 0);
-            List<Reply.Entry> page = past.entries(from, null);
-            while (!page.isEmpty()) {
-                for (Reply.Entry entry : page) {
-                    copy(
+            forEachEntry(
+                    from,
+                    entry -> copy(
                             from.child(entry.name()),
                             entry.stat(),
-                            to.resolve(Octets.of(entry.name().toBytes())));
-                }
-                page = past.entries(from, page.get(page.size() - 1).name());
-            }
+                            to.resolve(Octets.of(entry.name().toBytes()))));
         } else if (stat.type() == EntryType.SYMLINK) {
             add(Operation.Create.symlink(to, Octets.of(Objects.requireNonNull(stat.target()))), stat.size());
         } else if (stat.type().isSpecial()) {

@@ -15,6 +15,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Stat;
+import io.metroon.client.Versions;
 import io.metroon.node.MetroonNode;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
@@ -53,6 +54,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import software.amazon.awssdk.auth.credentials.AwsBasicCredentials;
 import software.amazon.awssdk.auth.credentials.StaticCredentialsProvider;
 import software.amazon.awssdk.core.sync.RequestBody;
@@ -175,6 +178,38 @@ class ArchiveCommandsTest {
                     .startsWith("0 ")
                     .contains("Closed to other users: 3 entries", "S3's metadata of ")
                     .doesNotContain("WebDAV");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_100})
+    void aRestoreWhereVersionsAreKept_leavesNoOldOnes(int more) throws Exception {
+        startArchiving(false, config -> config);
+        try (BlockingMetroonClient fs = client()) {
+            fill(fs);
+            for (int first = 0; first < more; first += 100) {
+                fs.batch(IntStream.range(first, first + 100)
+                        .mapToObj(i -> Operation.Create.file("/p/many/more-" + i))
+                        .toList());
+            }
+            List<String> before = describe(fs, "/p");
+            MetroonPath kept = fs.createDirectory("/kept").path();
+            fs.setXattr(kept, "system.acl.default", Octets.of("user::rwx\nuser:eve:rwx\ngroup::r-x\nother::---"));
+            fs.versions()
+                    .set(
+                            kept,
+                            Versions.Settings.of(Versions.State.ENABLED)
+                                    .lock(Duration.ofDays(1), Versions.LockMode.COMPLIANCE));
+            String archive = archived(fs);
+
+            assertThat(run("restore", archive, "--path", "/p", "--to", "/kept/p"))
+                    .startsWith("0 ");
+
+            assertThat(fs.versions().status(kept).versions()).isZero();
+            assertThat(describe(fs, "/kept/p")).isEqualTo(before);
+            assertThat(fs.list(kept.toString()).entries()).hasSize(1);
+            fs.delete("/kept/p/patched");
+            assertThat(fs.versions().status(kept).lockedBytes()).isGreaterThan(6 << 20);
         }
     }
 
