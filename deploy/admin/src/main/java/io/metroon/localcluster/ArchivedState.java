@@ -26,6 +26,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
@@ -38,6 +39,8 @@ import org.jspecify.annotations.Nullable;
  * chunks. Not thread-safe.
  */
 public final class ArchivedState implements AutoCloseable {
+    private static final int CHUNKS_AT_ONCE = 1_000;
+
     private final Archive archive;
     private final Identities identities;
     private final ScratchNamespace scratch;
@@ -138,11 +141,12 @@ public final class ArchivedState implements AutoCloseable {
 
     /**
      * Checks what a restore checks: that the rows form a tree and have the digest, that counts and link counts are right, and that
-     * every chunk is there and has its hash. A bucket is only listed. Needs room for the namespace once more.
+     * every chunk is there and has its hash. Needs room for the namespace once more.
      *
+     * @param readBucket whether to download the chunks in a bucket to which the archive refers. Otherwise it is only listed
      * @throws IOException naming what is wrong
      */
-    public BackupCheck.ChunkTotal check() throws IOException {
+    public BackupCheck.ChunkTotal check(boolean readBucket) throws IOException {
         Path snapshot = scratch.directory().resolve("snapshot");
         try (OutputStream out = Files.newOutputStream(snapshot)) {
             Namespace.writeSnapshot(namespace.state(), out);
@@ -152,8 +156,8 @@ public final class ArchivedState implements AutoCloseable {
             Namespace.checkSnapshot(rows);
             try (Transfers checks = Transfers.ofChunks()) {
                 LackingChunks.Receiver check = chunk -> checks.start(() -> chunk(chunk));
-                if (location.isPresent()) {
-                    bucket().findLacking(Namespace.heldIn(chunks), check);
+                if (refersToBucket()) {
+                    findLacking(bucket(), Namespace.heldIn(chunks), readBucket, check);
                 } else {
                     for (Iterator<Chunk> held = Namespace.heldIn(chunks); held.hasNext(); ) {
                         check.accept(held.next());
@@ -165,6 +169,29 @@ public final class ArchivedState implements AutoCloseable {
                     new ChunkSpace(namespace.state().view()).held().iterator());
         } catch (DamagedSnapshotException e) {
             throw new IOException("revision " + namespace.revision() + " is inconsistent: " + e.getMessage(), e);
+        }
+    }
+
+    /** Whether some chunks may be only in the cluster's bucket. */
+    public boolean refersToBucket() {
+        return location.isPresent();
+    }
+
+    /** With {@code read}, an object must have the right bytes and not only their length. */
+    private static void findLacking(
+            SharedStore bucket, Iterator<Chunk> held, boolean read, LackingChunks.Receiver lacking) throws IOException {
+        if (!read) {
+            bucket.findLacking(held, lacking);
+            return;
+        }
+        while (held.hasNext()) {
+            List<Chunk> some = new ArrayList<>();
+            while (held.hasNext() && some.size() < CHUNKS_AT_ONCE) {
+                some.add(held.next());
+            }
+            for (Chunk chunk : bucket.lacking(some, true)) {
+                lacking.accept(chunk);
+            }
         }
     }
 
@@ -230,6 +257,7 @@ public final class ArchivedState implements AutoCloseable {
             return archive.openedKeys();
         }
 
+        /** An archive with all chunks also replaces damaged objects: they may be the reason for the restore. */
         @Override
         public BackupCheck.ChunkTotal fill(SharedStore bucket, Iterator<Chunk> held) throws IOException {
             if (withoutContent) {
@@ -238,8 +266,10 @@ public final class ArchivedState implements AutoCloseable {
             LongSummaryStatistics lacking = new LongSummaryStatistics();
             ContentReader.Sink put = (chunk, bytes) -> Transfers.await(bucket.put(chunk, bytes));
             try (Transfers copies = Transfers.ofChunks()) {
-                bucket.findLacking(
+                findLacking(
+                        bucket,
                         held,
+                        archive.bucket().isEmpty(),
                         chunk -> copies.start(() -> {
                             if (!copy(chunk, put)) {
                                 synchronized (lacking) {

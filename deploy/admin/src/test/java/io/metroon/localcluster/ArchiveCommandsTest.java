@@ -16,6 +16,9 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Stat;
 import io.metroon.client.Versions;
+import io.metroon.content.Hashes;
+import io.metroon.content.ObjectStore;
+import io.metroon.localcluster.released.BucketServer;
 import io.metroon.node.MetroonNode;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
@@ -39,9 +42,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -214,6 +219,28 @@ class ArchiveCommandsTest {
     }
 
     @Test
+    void aDamagedChunkInTheBucket_isReplacedByTheCopyInTheArchive() throws Exception {
+        try (BucketServer s3 = BucketServer.start(vertx, temporary)) {
+            String archive = archivedWithDamageIn(s3, true);
+            String data = temporary.resolve("restored").toString();
+
+            assertThat(run("restore", archive, "--data", data, "--nodes", "1", "--bucket", s3.location()))
+                    .startsWith("0 ");
+            assertThat(run("fsck", "--read")).startsWith("0 ");
+        }
+    }
+
+    @Test
+    void aDrill_saysThatItOnlyListsABucket_andCanReadIt() throws Exception {
+        try (BucketServer s3 = BucketServer.start(vertx, temporary)) {
+            String archive = archivedWithDamageIn(s3, false);
+
+            assertThat(run("drill", archive)).startsWith("0 ").contains("only listed");
+            assertThat(run("drill", archive, "--read")).startsWith("1 ").contains("wrong checksum");
+        }
+    }
+
+    @Test
     void anArchiveThatVanishesDuringARestart_isAnAlarm() throws Exception {
         String first = startArchiving(false, config -> config);
         vertx.undeploy(first).await();
@@ -223,6 +250,25 @@ class ArchiveCommandsTest {
 
         await().atMost(Duration.ofSeconds(20)).until(() -> run("status"), status -> status.contains("has vanished"));
         assertThat(archive).doesNotExist();
+    }
+
+    /** An archive with a file whose chunk has the right length in the bucket, and one wrong bit. */
+    private String archivedWithDamageIn(BucketServer s3, boolean copyBucket) throws Exception {
+        startArchiving(copyBucket, config -> config);
+        assertThat(run("space", "move", s3.location())).startsWith("0 ");
+        try (BlockingMetroonClient fs = client();
+                ObjectStore objects = ObjectStore.open(s3.location())) {
+            byte[] bytes = new byte[100_000];
+            fs.putContent("/large", bytes);
+            String archive = archived(fs);
+            String directory = HexFormat.of().formatHex(Hashes.of(bytes), 0, 1);
+            List<String> names = new ArrayList<>();
+            objects.list(directory, (name, length) -> names.add(directory + '/' + name));
+            byte[] object = objects.get(names.get(0), 1 << 20).orElseThrow();
+            object[object.length / 2] ^= 1;
+            objects.put(names.get(0), object);
+            return archive;
+        }
     }
 
     private NodeConfig archiving(boolean copyBucket) {

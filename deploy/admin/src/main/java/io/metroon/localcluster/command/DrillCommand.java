@@ -30,7 +30,7 @@ import picocli.CommandLine.Parameters;
         name = "drill",
         description = {
             "Restore the newest revision of an archive, check it, and throw it away.",
-            "Checks the structure of the tree, counts, link counts, the digest, and the hash of every chunk. Needs no running cluster.",
+            "Checks the structure of the tree, counts, link counts, the digest, and the hash of every chunk in the archive. Needs no running cluster.",
             "The result is left in the archive, and the leader shows it in its metrics."
         })
 public final class DrillCommand extends LocalCommand {
@@ -47,8 +47,13 @@ public final class DrillCommand extends LocalCommand {
     @Option(
             names = "--bucket",
             paramLabel = "URL",
-            description = "Another URL of the bucket to which the archive refers. Its chunks are listed, not read.")
+            description = "Another URL of the bucket to which the archive refers.")
     private @Nullable String bucket;
+
+    @Option(
+            names = "--read",
+            description = "Download and check the chunks in that bucket too. Default: only list them.")
+    private boolean read;
 
     @Mixin
     private IdentityOption identity = new IdentityOption();
@@ -73,8 +78,14 @@ public final class DrillCommand extends LocalCommand {
 
     private Passed drill(History history, long began) throws IOException {
         try (ArchivedState state = ArchivedState.of(history, history.requireNewest(), identity.identities())) {
-            BackupCheck.ChunkTotal content = state.reaching(bucket).check();
-            return new Passed(state.header(), content, history.ranges(), millisSince(began), state.keys());
+            BackupCheck.ChunkTotal content = state.reaching(bucket).check(read);
+            return new Passed(
+                    state.header(),
+                    content,
+                    state.refersToBucket() && !read,
+                    history.ranges(),
+                    millisSince(began),
+                    state.keys());
         }
     }
 
@@ -93,6 +104,7 @@ public final class DrillCommand extends LocalCommand {
     private record Passed(
             StateHeader state,
             BackupCheck.ChunkTotal content,
+            boolean onlyListed,
             List<ArchiveStatus.Range> ranges,
             long millis,
             Optional<Keyring> keys)
@@ -118,6 +130,9 @@ public final class DrillCommand extends LocalCommand {
                     ranges.stream()
                             .map(Object::toString)
                             .collect(Collectors.joining(", after a gap ", "The archive has the revisions ", ""))));
+            if (onlyListed) {
+                lines.add("The chunks in the bucket were only listed; --read checks their bytes");
+            }
             keys.ifPresent(ring ->
                     lines.add("Encrypted: key " + ring.current() + ", for " + String.join(" and ", ring.recipients())));
             return lines;
@@ -143,6 +158,8 @@ public final class DrillCommand extends LocalCommand {
                     content.chunks(),
                     "contentBytes",
                     content.bytes(),
+                    "contentRead",
+                    !onlyListed,
                     "gaps",
                     ranges.size() - 1));
             keys.ifPresent(
