@@ -1,5 +1,6 @@
 package io.metroon.gateway;
 
+import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
@@ -44,6 +45,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     private final AtomicReference<@Nullable Command> interloper = new AtomicReference<>();
     private final AtomicInteger interloperAt = new AtomicInteger();
     private volatile boolean waiting;
+    private volatile boolean lagsInAccounts;
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger answersToLose = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
@@ -153,6 +155,12 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
             return CompletableFuture.runAsync(() -> {}, afterWaiting)
                     .thenCompose(waited -> answer(() -> namespace.query(query), mode, wait));
         }
+        if (lagsInAccounts
+                && mode instanceof ReadMode.Stale
+                && query instanceof Query.Account account
+                && account.about() instanceof AccountQuery.Credentials) {
+            return answer(() -> namespace.query(new Query.Account(new AccountQuery.Credentials("", 0))), mode, wait);
+        }
         return recalls.read(left -> answer(() -> namespace.query(query, mode), mode, left), wait);
     }
 
@@ -161,6 +169,11 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
         queries.incrementAndGet();
         freshness.set(mode);
         return recalls.read(left -> answer(() -> namespace.query(several, mode), mode, left), wait);
+    }
+
+    /** From now on stale reads find no user and no token, as at a node that lags. */
+    public void lagInAccounts() {
+        lagsInAccounts = true;
     }
 
     /** From now on reads of a future revision wait for their full timeout. */

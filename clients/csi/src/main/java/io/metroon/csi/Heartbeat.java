@@ -39,7 +39,7 @@ final class Heartbeat {
         return client;
     }
 
-    /** Takes a failure of its client. After ten refusals of the mount's requests, a node answers renewals only with 429 for a minute. */
+    /** Takes a failure of its client. After ten refusals of the mount's requests, a node of 0.2.0 answers renewals with a 429 that doesn't blame the token. */
     void saw(Throwable failure) {
         if (failure instanceof RefusedException refused && refused.is(ErrorCode.EAUTH)) {
             tokenEnded = true;

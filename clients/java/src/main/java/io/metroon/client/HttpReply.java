@@ -1,5 +1,8 @@
 package io.metroon.client;
 
+import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The reply of one endpoint.
  *
@@ -27,6 +30,19 @@ record HttpReply(
 
     /** Why a longer body is not read. */
     static final String TOO_LONG = "the reply has more than " + BODY_BYTES_MAX + " bytes: ask for less at a time";
+
+    private static final byte[] WRONG_TOKEN =
+            "{\"code\":\"EAUTH\",\"detail\":\"a wrong, expired or revoked token\"}".getBytes(StandardCharsets.UTF_8);
+
+    /**
+     * This reply, or a 401 if its {@code WWW-Authenticate} says that the token is wrong. A node that has seen many wrong tokens refuses
+     * them with 429, in WebHDFS with 403, and asks for a minute's rest. But it takes a valid token at once.
+     */
+    HttpReply withChallenge(@Nullable String challenge) {
+        return challenge != null && (status == 429 || status == 403) && challenge.contains("error=\"invalid_token\"")
+                ? new HttpReply(401, revision, "", -1, false, false, WRONG_TOKEN)
+                : this;
+    }
 
     /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. WebHDFS says so with 403. */
     boolean nothingHappened() {

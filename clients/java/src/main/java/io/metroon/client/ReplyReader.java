@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /** Decodes one response of HTTP/1.1 (RFC 9112) from bytes that come in pieces of any size. For one thread at a time. */
 final class ReplyReader {
@@ -35,6 +36,7 @@ final class ReplyReader {
     private long revision = -1;
     private String etag = "";
     private long retryAfterMillis = -1;
+    private @Nullable String challenge;
     private boolean replayed;
     private boolean protobuf;
     private boolean chunked;
@@ -103,7 +105,8 @@ final class ReplyReader {
     }
 
     HttpReply reply(byte[] withBody) {
-        return new HttpReply(status, revision, etag, retryAfterMillis, replayed, protobuf, withBody);
+        return new HttpReply(status, revision, etag, retryAfterMillis, replayed, protobuf, withBody)
+                .withChallenge(challenge);
     }
 
     private void readBody(ByteBuffer bytes) throws IOException {
@@ -201,6 +204,7 @@ final class ReplyReader {
             case "metroon-revision" -> revision = number(value, 10);
             case "etag" -> etag = value;
             case "retry-after" -> retryAfterMillis = Math.max(-1, TimeUnit.SECONDS.toMillis(number(value, 10)));
+            case "www-authenticate" -> challenge = value;
             case "idempotency-replayed" -> replayed = value.equals("true");
             default -> {}
         }

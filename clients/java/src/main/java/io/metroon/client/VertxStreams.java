@@ -214,7 +214,7 @@ final class VertxStreams {
 
     private static HttpReply reply(HttpClientResponse response, byte[] body) {
         long retryAfterSeconds = number(response.getHeader("Retry-After"));
-        return new HttpReply(
+        HttpReply reply = new HttpReply(
                 response.statusCode(),
                 number(response.getHeader("Metroon-Revision")),
                 Objects.requireNonNullElse(response.getHeader("ETag"), ""),
@@ -222,6 +222,7 @@ final class VertxStreams {
                 "true".equals(response.getHeader("Idempotency-Replayed")),
                 HttpReply.PROTOBUF.equals(response.getHeader("Content-Type")),
                 body);
+        return reply.status() < 400 ? reply : reply.withChallenge(response.getHeader("WWW-Authenticate"));
     }
 
     private static long number(@org.jspecify.annotations.Nullable String header) {

@@ -248,8 +248,7 @@ public final class Authenticator {
     private Throwable counted(Throwable refusal, String client) {
         if (refusal instanceof ProblemException refused
                 && refused.problem().code().equals(ErrorCode.EAUTH.name())) {
-            failures.requireFewTokens(client);
-            failures.addToken(client);
+            failures.admitWrongToken(client);
             AuditLog.refusedLogin("", client);
         }
         return refusal;
@@ -264,7 +263,8 @@ public final class Authenticator {
         return second.map(caller -> {
             if (caller.isEmpty()) {
                 if (login.token() != null) {
-                    failures.addToken(client);
+                    // Not before the cluster was asked: clients take this 429 as final, and the token may be new.
+                    failures.admitWrongToken(client);
                 }
                 AuditLog.refusedLogin(now.name(), client);
                 throw HttpErrors.unidentified(WRONG);
@@ -341,11 +341,9 @@ public final class Authenticator {
         BearerToken given = login.token();
         if (given != null) {
             Token token = stored.token();
-            if (token != null && given.matches(token)) {
-                return Future.succeededFuture(Optional.of(token.caller()));
-            }
-            failures.requireFewTokens(client);
-            return NO_CALLER;
+            return token != null && given.matches(token)
+                    ? Future.succeededFuture(Optional.of(token.caller()))
+                    : NO_CALLER;
         }
         User user = stored.user();
         return Future.fromCompletionStage(

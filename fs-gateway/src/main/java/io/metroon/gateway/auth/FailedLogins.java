@@ -90,11 +90,12 @@ final class FailedLogins {
         return new Guess(user, client);
     }
 
-    /** Refuses a token from an address that has sent too many wrong ones: 429. */
-    void requireFewTokens(String client) {
+    /** Counts a token that is known to be wrong; refuses it with 429 if its address has sent too many. */
+    void admitWrongToken(String client) {
         if (!hasFewTokens(client)) {
-            throw HttpErrors.tooManyFailures();
+            throw HttpErrors.tooManyWrongTokens();
         }
+        addToken(client);
     }
 
     boolean hasFewTokens(String client) {

@@ -31,6 +31,7 @@ public final class HttpErrors {
     // Basic first: some WebDAV clients read only the first one.
     private static final List<Header> CHALLENGE = List.of(
             new Header("WWW-Authenticate", "Basic realm=\"Metroon\", charset=\"UTF-8\", Bearer realm=\"Metroon\""));
+    private static final Header RETRY_IN_A_MINUTE = new Header(HttpHeaders.RETRY_AFTER, "60");
     private static final List<Header> RETRY_SOON = List.of(new Header(HttpHeaders.RETRY_AFTER, "1"));
 
     /** Statuses that façades choose themselves, or report inside a body. */
@@ -213,15 +214,26 @@ public final class HttpErrors {
         return new ProblemException(new Problem(401, ErrorCode.EAUTH.name(), detail, null, Retry.NO, CHALLENGE));
     }
 
-    /** Too many wrong passwords or tokens. */
+    /** Too many wrong passwords. This one was not checked, and may be right. */
     public static ProblemException tooManyFailures() {
+        return tooManyFailures(List.of(RETRY_IN_A_MINUTE));
+    }
+
+    /** One more of too many wrong tokens. The challenge (RFC 6750, section 3.1) tells a client that waiting won't help, but another token. */
+    public static ProblemException tooManyWrongTokens() {
+        return tooManyFailures(List.of(
+                RETRY_IN_A_MINUTE,
+                new Header("WWW-Authenticate", "Bearer realm=\"Metroon\", error=\"invalid_token\"")));
+    }
+
+    private static ProblemException tooManyFailures(List<Header> headers) {
         return new ProblemException(new Problem(
                 429,
                 "EAGAIN",
                 "too many wrong passwords or tokens within a minute; try again in a minute",
                 null,
                 Retry.LATER,
-                List.of(new Header(HttpHeaders.RETRY_AFTER, "60"))));
+                headers));
     }
 
     /** Not found. */

@@ -158,9 +158,22 @@ class LoginTest {
         Answer refused = get(wrong);
         assertThat(refused.problem()).isEqualTo("429 EAGAIN");
         assertThat(refused.header("retry-after")).isEqualTo("60");
+        assertThat(refused.header("www-authenticate")).isEqualTo("Bearer realm=\"Metroon\", error=\"invalid_token\"");
         assertThat(get(token).status()).isEqualTo(200);
         assertThat(get(basic("root", PASSWORD)).status()).isEqualTo(200);
         assertThat(from("192.0.2.1", wrong)).isEqualTo(401);
+    }
+
+    @Test
+    void aNewToken_worksAtANodeThatLags_alsoAfterTooManyWrongOnes() {
+        addRoot();
+        for (int i = 0; i <= FailedLogins.FAILURES_MAX; i++) {
+            assertThat(get("Bearer metroon_7_" + "x".repeat(43)).status()).isIn(401, 429);
+        }
+        Answer made = metroon.sendJson("POST", "/v1/tokens", "{}", "Authorization", basic("root", PASSWORD));
+        metroon.service.lagInAccounts();
+
+        assertThat(get("Bearer " + made.json().path("token").asText()).status()).isEqualTo(200);
     }
 
     @Test
@@ -198,7 +211,9 @@ class LoginTest {
             assertThat(get(basic("root", "guess " + i)).status()).isEqualTo(401);
         }
 
-        assertThat(get(basic("root", "guess")).status()).isEqualTo(429);
+        Answer unchecked = get(basic("root", "guess"));
+        assertThat(unchecked.status()).isEqualTo(429);
+        assertThat(unchecked.headers()).as("it may have been right").doesNotContainKey("www-authenticate");
         assertThat(get(right).status()).as("in use when it began").isEqualTo(200);
         assertThat(get(basic("ada", PASSWORD)).status())
                 .as("another user at the same address")
