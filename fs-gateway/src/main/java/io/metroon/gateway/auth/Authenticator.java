@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Authenticator {
     private static final Future<Optional<Caller>> NO_CALLER = Future.succeededFuture(Optional.empty());
+    private static final Future<Identified> NOBODY = NO_CALLER.map(Identified::new);
     private static final int LOOKUPS = 64;
 
     /** Tokens expire without a change. */
@@ -63,6 +64,19 @@ public final class Authenticator {
     private final AtomicReferenceArray<@Nullable Lookup> lookups = new AtomicReferenceArray<>(LOOKUPS);
 
     private volatile boolean closedToAll;
+
+    /**
+     * Who sends a request.
+     *
+     * @param caller empty if no credentials are needed
+     * @param untilMillis when the token of an identity provider ends, in milliseconds since 1970. The namespace checks only its own
+     *     passwords and tokens again
+     */
+    public record Identified(Optional<Caller> caller, long untilMillis) {
+        Identified(Optional<Caller> caller) {
+            this(caller, Long.MAX_VALUE);
+        }
+    }
 
     private record Lookup(AccountQuery about, long accountsRevision, long nanos, Stored found) {}
 
@@ -113,7 +127,7 @@ public final class Authenticator {
      *
      * @throws ProblemException 401 without credentials or with malformed ones. The future fails with others
      */
-    public Future<Optional<Caller>> identify(HttpServerRequest request, Sender sender, Access access) {
+    public Future<Identified> identify(HttpServerRequest request, Sender sender, Access access) {
         String field = request.getHeader(HttpHeaders.AUTHORIZATION);
         if (field != null) {
             request.headers().remove(HttpHeaders.AUTHORIZATION);
@@ -121,24 +135,38 @@ public final class Authenticator {
 
         // Browsers ask with OPTIONS whether they may send credentials. It only tells the methods.
         if (access == Access.PUBLIC || access == Access.PEER || request.method().equals(HttpMethod.OPTIONS)) {
-            return NO_CALLER;
+            return NOBODY;
         }
         Context context = Vertx.currentContext();
         Optional<String> certified = field == null ? certified(request) : Optional.empty();
-        Future<Optional<Caller>> caller = field == null && certified.isEmpty()
-                ? anonymous(request, sender)
-                : certified
-                        .map(user -> certifiedCaller(user, context))
-                        .orElseGet(() -> verify(Login.parse(String.valueOf(field)), sender.client(), context))
-                        .compose(known -> known.isPresent()
-                                ? acting(request, sender, known.get(), context)
-                                : anonymous(request, sender));
+        if (field == null && certified.isEmpty()) {
+            return entitled(anonymous(request, sender), false, request, sender, access, context)
+                    .map(Identified::new);
+        }
+        Future<Identified> login = certified
+                .map(user -> certifiedCaller(user, context).map(Identified::new))
+                .orElseGet(() -> verify(Login.parse(String.valueOf(field)), sender.client(), context));
+        Future<Optional<Caller>> caller = login.compose(known -> known.caller().isPresent()
+                ? acting(request, sender, known.caller().get(), context)
+                : anonymous(request, sender));
+        return entitled(caller, field != null, request, sender, access, context)
+                .map(known -> new Identified(known, login.result().untilMillis()));
+    }
+
+    /** The caller, if a resource with this access is open to it. */
+    private Future<Optional<Caller>> entitled(
+            Future<Optional<Caller>> caller,
+            boolean sentSecret,
+            HttpServerRequest request,
+            Sender sender,
+            Access access,
+            Context context) {
         boolean changes = !RequestHeaders.SAFE_METHODS.contains(request.method());
         if (access == Access.MONITOR && service.hasUsers()) {
             return caller.compose(known -> require(new AccountQuery.Monitor(), known, false, context));
         }
         // A change is checked even if this node knows no users: it may lag.
-        return access == Access.OPERATOR && (changes || service.hasUsers() || field != null)
+        return access == Access.OPERATOR && (changes || service.hasUsers() || sentSecret)
                 ? caller.compose(known -> require(new AccountQuery.Operator(changes), known, changes, context)
                         .onFailure(refusal -> auditRefusal(request, sender, known, refusal)))
                 : caller;
@@ -215,7 +243,7 @@ public final class Authenticator {
     }
 
     /** The caller of a login; empty if the cluster has no users. */
-    private Future<Optional<Caller>> verify(Login login, String client, Context context) {
+    private Future<Identified> verify(Login login, String client, Context context) {
         if (login.foreignToken() != null) {
             return verifyForeign(login.foreignToken(), client, context);
         }
@@ -223,13 +251,14 @@ public final class Authenticator {
         Future<Stored> here =
                 service.hasUsers() ? stored(login, LOCAL, context) : Future.succeededFuture(new Stored(null, null));
         return here.compose(first -> (service.hasUsers() ? check(login, first, client, context) : NO_CALLER)
-                .compose(caller -> caller.isPresent()
-                        ? Future.succeededFuture(caller)
-                        : stored(login, LINEARIZABLE, context)
-                                .compose(now -> recheck(login, first, now, client, context))));
+                        .compose(caller -> caller.isPresent()
+                                ? Future.succeededFuture(caller)
+                                : stored(login, LINEARIZABLE, context)
+                                        .compose(now -> recheck(login, first, now, client, context))))
+                .map(Identified::new);
     }
 
-    private Future<Optional<Caller>> verifyForeign(String token, String client, Context context) {
+    private Future<Identified> verifyForeign(String token, String client, Context context) {
         IdentityProvider issuer = provider;
         if (issuer == null) {
             throw HttpErrors.unidentified(
@@ -239,10 +268,10 @@ public final class Authenticator {
                 .compose(any -> any
                         ? Future.fromCompletionStage(issuer.verify(token).toCompletionStage(), context)
                                 .compose(identity -> new ProvidedUsers(service, issuer.addsUsers(), timeout)
-                                        .admit(identity, client, context))
-                                .map(Optional::of)
+                                        .admit(identity, client, context)
+                                        .map(caller -> new Identified(Optional.of(caller), identity.untilMillis())))
                                 .recover(refusal -> Future.failedFuture(counted(refusal, client)))
-                        : NO_CALLER);
+                        : NOBODY);
     }
 
     private Throwable counted(Throwable refusal, String client) {

@@ -13,8 +13,9 @@ public interface IdentityProvider {
      * @param user as in {@link io.metroon.namespace.model.Caller}, not checked yet
      * @param groups the same; absent if the provider doesn't manage them
      * @param issuedSeconds when the token was issued, in seconds since 1970
+     * @param untilMillis from when the token is refused, in milliseconds since 1970
      */
-    record Identity(String user, @Nullable List<String> groups, long issuedSeconds) {}
+    record Identity(String user, @Nullable List<String> groups, long issuedSeconds, long untilMillis) {}
 
     /**
      * Checks a token. Completes on any thread.

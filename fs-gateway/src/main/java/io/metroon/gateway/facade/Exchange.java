@@ -81,6 +81,7 @@ public final class Exchange {
     private final Bounds bounds;
     private final Duration timeout;
     private final Optional<Caller> caller;
+    private final long loginUntilMillis;
     private final Guard settled;
     private @Nullable QueryParameters parameters;
 
@@ -94,7 +95,8 @@ public final class Exchange {
             ContentService contents,
             Bounds bounds,
             Duration timeout,
-            Optional<Caller> caller) {
+            Optional<Caller> caller,
+            long loginUntilMillis) {
         this.request = request;
         this.sender = sender;
         this.permit = permit;
@@ -104,6 +106,7 @@ public final class Exchange {
         this.contents = contents;
         this.bounds = bounds;
         this.timeout = timeout;
+        this.loginUntilMillis = loginUntilMillis;
         this.caller = caller;
         settled = Guard.NONE;
     }
@@ -118,6 +121,7 @@ public final class Exchange {
         contents = exchange.contents;
         bounds = exchange.bounds;
         timeout = exchange.timeout;
+        loginUntilMillis = exchange.loginUntilMillis;
         caller = exchange.caller;
         this.settled = settled;
     }
@@ -135,7 +139,8 @@ public final class Exchange {
                 contents.through(seen),
                 bounds,
                 timeout,
-                Optional.of(user));
+                Optional.of(user),
+                loginUntilMillis);
     }
 
     /** The method. */
@@ -146,6 +151,11 @@ public final class Exchange {
     /** The user who sends the request; empty while the cluster has no users. */
     public String user() {
         return caller.map(Caller::user).orElse("");
+    }
+
+    /** When a login ends of which the namespace knows no end, in milliseconds since 1970. An endless response must stop there. */
+    public long loginUntilMillis() {
+        return loginUntilMillis;
     }
 
     /** The header fields, without credentials. */

@@ -14,8 +14,13 @@ public interface Gate {
      *
      * @param caller empty if it needs none
      * @param action answers it
+     * @param loginUntilMillis as {@link Exchange#loginUntilMillis}
      */
-    record Admitted(Optional<Caller> caller, Action action) {}
+    record Admitted(Optional<Caller> caller, Action action, long loginUntilMillis) {
+        public Admitted(Optional<Caller> caller, Action action) {
+            this(caller, action, Long.MAX_VALUE);
+        }
+    }
 
     /** Checks the head of a request, before its body is read. Fails as an {@link Action} does. */
     Future<Admitted> admit(HttpServerRequest request, Sender sender, Resource resource);

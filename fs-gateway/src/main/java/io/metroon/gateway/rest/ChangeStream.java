@@ -46,6 +46,7 @@ final class ChangeStream {
 
     private final ChangeStreams streams;
     private final NamespaceService service;
+    private final long loginUntilMillis;
     private final FilePath path;
     private final BodyOutput out;
     private final boolean live;
@@ -65,11 +66,19 @@ final class ChangeStream {
      * A stream; {@link #start} begins it.
      *
      * @param service with the rights of the caller
+     * @param loginUntilMillis when these rights end without the namespace knowing, in milliseconds since 1970
      * @param live whether it goes on when the client is up to date
      */
-    ChangeStream(ChangeStreams streams, NamespaceService service, FilePath path, BodyOutput out, boolean live) {
+    ChangeStream(
+            ChangeStreams streams,
+            NamespaceService service,
+            long loginUntilMillis,
+            FilePath path,
+            BodyOutput out,
+            boolean live) {
         this.streams = streams;
         this.service = service;
+        this.loginUntilMillis = loginUntilMillis;
         this.path = path;
         this.out = out;
         this.live = live;
@@ -110,6 +119,9 @@ final class ChangeStream {
 
     /** Reads the next changes. The stream holds memory for the longest message. */
     void read() {
+        if (System.currentTimeMillis() >= loginUntilMillis) {
+            end("the token has expired");
+        }
         if (finished.future().isComplete()) {
             streams.release(ChangeStreams.MESSAGE_BYTES_MAX);
             return;

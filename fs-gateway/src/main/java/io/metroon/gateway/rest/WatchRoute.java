@@ -66,7 +66,7 @@ final class WatchRoute {
             long newest = ((Reply.Changes) RestResponses.accepted(answer)).through();
             return Response.endless(
                             ChangeEvents.MEDIA_TYPE,
-                            out -> new ChangeStream(streams, call.service(), path, out, live)
+                            out -> new ChangeStream(streams, call.service(), call.loginUntilMillis(), path, out, live)
                                     .start(after == Query.GetChanges.NOW ? newest : after, newest))
                     .with(HttpHeaders.CACHE_CONTROL, "no-cache, no-transform")
                     .with(HeaderNames.ACCEL_BUFFERING, "no")

@@ -191,9 +191,9 @@ public final class Dispatcher {
             }
             Context context = Vertx.currentContext();
             Duration timeout = facade.timeout(bounds.timeout());
-            Future<Exchange> begun = admitted.map(Gate.Admitted::caller).compose(caller -> {
-                caller.ifPresent(known -> permit.passTo(known.user()));
-                Exchange exchange = exchange(request, sender, permit, resource, caller, timeout);
+            Future<Exchange> begun = admitted.compose(passed -> {
+                passed.caller().ifPresent(known -> permit.passTo(known.user()));
+                Exchange exchange = exchange(request, sender, permit, resource, passed, timeout);
                 return reached(exchange, request, context)
                         .compose(reached -> {
                             Future<Void> turn = enqueue(ticket, resource, exchange);
@@ -249,8 +249,9 @@ public final class Dispatcher {
             Sender sender,
             Admission.Permit permit,
             Resource resource,
-            Optional<Caller> caller,
+            Gate.Admitted admitted,
             Duration timeout) {
+        Optional<Caller> caller = admitted.caller();
         NamespaceService seen = caller.map(service::as).orElse(service);
         String at = request.getHeader(HeaderNames.AT);
         if (at != null) {
@@ -269,7 +270,8 @@ public final class Dispatcher {
                 caller.isEmpty() && at == null ? contents : contents.through(seen),
                 bounds,
                 timeout,
-                caller);
+                caller,
+                admitted.loginUntilMillis());
     }
 
     /** Completes when this node has the revision that the request asks for. */

@@ -17,7 +17,7 @@ public record HttpGate(BrowserRules browserRules, Authenticator authenticator) i
         browserRules.requireNoForeignPage(request, sender);
         return authenticator
                 .identify(request, sender, resource.access())
-                .map(caller -> new Admitted(caller, resource::answer));
+                .map(login -> new Admitted(login.caller(), resource::answer, login.untilMillis()));
     }
 
     @Override

@@ -21,7 +21,7 @@ record Claims(JsonObject all, IdentitySettings settings) {
      */
     Identity identity() {
         requireAudience();
-        if (!(all.getValue("exp") instanceof Number)) {
+        if (!(all.getValue("exp") instanceof Number end)) {
             throw new IllegalStateException("it has no end (exp)");
         }
         String claim = settings.userClaim();
@@ -34,7 +34,8 @@ record Claims(JsonObject all, IdentitySettings settings) {
             throw new IllegalStateException("its email address is not verified");
         }
         long issued = all.getValue("iat") instanceof Number time ? time.longValue() : 0;
-        return new Identity(name(user), groups(), issued);
+        return new Identity(
+                name(user), groups(), issued, (long) ((end.doubleValue() + settings.skewSeconds()) * 1_000));
     }
 
     private void requireAudience() {

@@ -1,6 +1,7 @@
 package io.metroon.node.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
@@ -10,12 +11,20 @@ import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -105,6 +114,42 @@ class SingleSignOnTest {
         assertThat(groups("ada", 0)).isEqualTo("[\"ada\"]");
         assertThat(groups("a/b", 0, "/staff")).isEqualTo("[\"staff\"]");
         assertThat(send("a\nb", 0).problem()).isEqualTo("401 EAUTH");
+    }
+
+    private HttpResponse<Stream<String>> watch(String target, JsonObject claims) throws Exception {
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metroon.port + target))
+                .header("Authorization", "Bearer " + SmallProvider.sign("1", key, claims))
+                .build();
+        return HttpClient.newHttpClient().send(request, BodyHandlers.ofLines());
+    }
+
+    @Test
+    void aWatch_endsWithItsToken_andGoesOnWithTheNext() throws Exception {
+        addRoot();
+        add("ada", "null");
+        assertThat(send("ada", 0).status()).isEqualTo(200);
+        JsonObject claims = provider.claims("metroon", "ada");
+        // Past its end, and valid for three more seconds of the allowed skew.
+        claims.put("exp", claims.getLong("iat") - 27).put("iat", claims.getLong("iat") - 60);
+        HttpResponse<Stream<String>> stream = watch("/v1/watch/", claims);
+        assertThat(stream.statusCode()).isEqualTo(200);
+        assertThat(metroon.send("PUT", "/v1/fs/early", "Authorization", ROOT).status())
+                .isEqualTo(201);
+        CompletableFuture<List<String>> lines = CompletableFuture.supplyAsync(stream.body()::toList);
+        String login = "Bearer " + SmallProvider.sign("1", key, claims);
+        await().pollInterval(Duration.ofSeconds(1))
+                .until(() ->
+                        metroon.send("GET", "/v1/fs", "Authorization", login).status() == 401);
+        assertThat(metroon.send("PUT", "/v1/fs/late", "Authorization", ROOT).status())
+                .isEqualTo(201);
+
+        assertThat(lines).succeedsWithin(Duration.ofSeconds(20));
+        String told = String.join("\n", lines.join());
+        assertThat(told).contains("/early", "the token has expired").doesNotContain("/late");
+        String after = told.replaceAll("(?s).*id: (\\d+).*", "$1");
+        Stream<String> rest = watch("/v1/watch/?live=false&after=" + after, provider.claims("metroon", "ada"))
+                .body();
+        assertThat(String.join("\n", rest.toList())).contains("/late").doesNotContain("/early", "gap");
     }
 
     @Test
