@@ -48,7 +48,9 @@ import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -243,6 +245,11 @@ public final class Gateway {
                         .map(server -> server.renew(tls))
                         .toList())
                 .mapEmpty();
+    }
+
+    /** Closes the connections whose session of TLS matches. */
+    public void closeConnections(Predicate<SSLSession> unwanted) {
+        List.copyOf(servers).forEach(server -> server.closeConnections(unwanted));
     }
 
     /** Vert.x binds servers with the same negative port to the same free port; a random number keeps gateways apart. */

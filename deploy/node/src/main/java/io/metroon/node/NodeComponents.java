@@ -485,6 +485,8 @@ final class NodeComponents {
     }
 
     private void renew(NodeCertificates renewed) {
+        // Each time: certificates also run out, and a handshake may have begun before the files changed.
+        gateway.closeConnections(renewed::hasLapsed);
         if (!reloaded.isComplete()) {
             // A disk that hangs would take one worker after the other.
             return;

@@ -18,15 +18,19 @@ import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.log.MetaFile;
 import io.metroon.replica.transport.CertifiedNode;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
+import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.junit5.VertxExtension;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -43,14 +47,25 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.security.KeyFactory;
+import java.security.Signature;
+import java.security.cert.CertificateFactory;
+import java.security.cert.X509Certificate;
+import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeEach;
@@ -295,13 +310,26 @@ class EncryptedNodesTest {
     /** The status of a request on a new connection, which shows a certificate; 0 if the node refuses the connection. */
     private static int status(
             Vertx vertx, Authority trusted, Authority.Issued own, NodeConfig node, String path, String... json) {
-        io.vertx.core.http.HttpClient client = vertx.createHttpClient(new HttpClientOptions()
+        io.vertx.core.http.HttpClient client = vertx.createHttpClient(showing(trusted, own));
+        try {
+            return status(client, node, path, json);
+        } finally {
+            client.close();
+        }
+    }
+
+    private static HttpClientOptions showing(Authority trusted, Authority.Issued own) {
+        return new HttpClientOptions()
                 .setSsl(true)
                 .setTrustOptions(
                         new PemTrustOptions().addCertPath(trusted.certificate().toString()))
                 .setKeyCertOptions(new PemKeyCertOptions()
                         .setCertPath(own.certificate().toString())
-                        .setKeyPath(own.key().toString())));
+                        .setKeyPath(own.key().toString()));
+    }
+
+    /** The same for a client that keeps its connections. */
+    private static int status(io.vertx.core.http.HttpClient client, NodeConfig node, String path, String... json) {
         try {
             Address address = node.own().http();
             return client.request(
@@ -313,9 +341,30 @@ class EncryptedNodesTest {
                     .statusCode();
         } catch (Exception refused) {
             return 0;
-        } finally {
-            client.close();
         }
+    }
+
+    /** The reply on a new connection, which resumes the last session of this context; empty if the node refuses it. */
+    private static String replyOnce(SSLContext tls, NodeConfig node) {
+        Address address = node.own().http();
+        try (Socket socket = tls.getSocketFactory().createSocket(address.host(), address.port())) {
+            String request = "GET /v1/fs HTTP/1.1\r\nHost: " + address + "\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+        } catch (IOException refused) {
+            return "";
+        }
+    }
+
+    /** Opens a watch, and returns its end. */
+    private static Future<Void> watch(io.vertx.core.http.HttpClient client, NodeConfig node) {
+        Address address = node.own().http();
+        HttpClientResponse stream = client.request(HttpMethod.GET, address.port(), address.host(), "/v1/watch/")
+                .compose(HttpClientRequest::send)
+                .map(response -> response.exceptionHandler(closed -> {}))
+                .await();
+        assertThat(stream.statusCode()).isEqualTo(200);
+        return stream.end();
     }
 
     private static HttpClientRequest withLogin(HttpClientRequest request, String... json) {
@@ -367,10 +416,98 @@ class EncryptedNodesTest {
         assertThat(status(vertx, other, own, node, "/peer/v1/status")).isEqualTo(403);
         assertThat(status(vertx, other, lost, node, "/health/live")).isZero();
 
+        Authority.Issued spare = authority.issue("spare", ada, Life.OF_CERTIFICATE);
+        io.vertx.core.http.HttpClient held = vertx.createHttpClient(showing(other, own));
+        io.vertx.core.http.HttpClient held2 =
+                vertx.createHttpClient(showing(other, own).setUseAlpn(true).setProtocolVersion(HttpVersion.HTTP_2));
+        io.vertx.core.http.HttpClient spared = vertx.createHttpClient(showing(other, spare));
+        List<Future<Void>> watches = List.of(watch(held, node), watch(held2, node));
+        Future<Void> sparedWatch = watch(spared, node);
+        assertThat(status(held, node, "/v1/fs")).isEqualTo(200);
+        HttpClientOptions ofAda = showing(other, own);
+        SSLContext resuming = SSLContext.getInstance("TLS");
+        resuming.init(
+                ofAda.getKeyCertOptions().getKeyManagerFactory(vertx).getKeyManagers(),
+                ofAda.getTrustOptions().getTrustManagerFactory(vertx).getTrustManagers(),
+                null);
+        assertThat(replyOnce(resuming, node)).startsWith("HTTP/1.1 200");
+
         authority.revoke(List.of("user-ada"));
         await().atMost(TIMEOUT).until(() -> status(vertx, other, own, node, "/v1/fs") == 0);
+        await().atMost(TIMEOUT).until(() -> watches.stream().allMatch(Future::isComplete));
+        assertThat(status(held, node, "/v1/fs")).isZero();
+        assertThat(status(held2, node, "/v1/fs")).isZero();
+        assertThat(replyOnce(resuming, node)).isEmpty();
+        assertThat(sparedWatch.isComplete()).isFalse();
+        List.of(held, held2, spared).forEach(client -> client.close().await());
         assertThat(status(vertx, other, lost, node, "/health/live")).isZero();
         assertThat(status(vertx, other, forged, node, "/health/live")).isEqualTo(200);
+    }
+
+    @Test
+    void aNodeWhoseCertificateIsRevoked_losesItsConnections() throws Exception {
+        Authority.Issued unused = authority.issue("lost", Subject.client("x"), Life.OF_CERTIFICATE);
+        authority.revoke(List.of("lost"));
+        List<NodeConfig> all = found(2);
+        TlsFiles files = Objects.requireNonNull(all.get(0).tls());
+        // The revoked node doesn't get the list, so the other must close both directions.
+        NodeConfig node =
+                all.get(0).with(new TlsFiles(files.certificate(), files.key(), files.authority(), authority.revoked()));
+        nodes.deploy(node);
+        nodes.deploy(all.get(1));
+        HttpClient client = client(authority);
+        await().atMost(TIMEOUT).until(() -> status(client, node, "/v1/fs") == 200);
+
+        authority.revoke(List.of("node-2"));
+        await().atMost(TIMEOUT).until(() -> status(client, node, "/v1/fs") == 503);
+        assertThat(status(client, all.get(1), "/v1/fs")).isEqualTo(503);
+    }
+
+    @Test
+    void aWatch_endsWhenTheCertificateOfItsUserRunsOut(Vertx vertx) throws Exception {
+        NodeConfig node = found(1).get(0);
+        Subject root = Subject.client("root", new CertifiedUser(cluster(node).toString(), "root").toString());
+        Authority.Issued own = authority.issue("user-root", root, Life.OF_CERTIFICATE);
+        nodes.deploy(node);
+        String user = "{\"name\":\"root\",\"password\":\"long enough\"}";
+        await().atMost(TIMEOUT).until(() -> status(vertx, authority, own, node, "/v1/users", user) == 201);
+        Instant end = Instant.now().plusSeconds(5).truncatedTo(ChronoUnit.SECONDS);
+        shorten(own, end);
+        io.vertx.core.http.HttpClient client = vertx.createHttpClient(showing(authority, own));
+
+        Future<Void> watch = watch(client, node);
+        await().atMost(TIMEOUT).until(watch::isComplete);
+        assertThat(Instant.now()).isAfterOrEqualTo(end);
+        client.close().await();
+    }
+
+    /** Signs a certificate again with an earlier end, since the authority counts in days. */
+    private void shorten(Authority.Issued issued, Instant end) throws Exception {
+        X509Certificate old = (X509Certificate) CertificateFactory.getInstance("X.509")
+                .generateCertificate(new ByteArrayInputStream(Files.readAllBytes(issued.certificate())));
+        DateTimeFormatter time =
+                DateTimeFormatter.ofPattern("yyMMddHHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+        byte[] signed = new String(old.getTBSCertificate(), StandardCharsets.ISO_8859_1)
+                .replace(time.format(old.getNotAfter().toInstant()), time.format(end))
+                .getBytes(StandardCharsets.ISO_8859_1);
+        String key = Files.readString(authority.certificate().resolveSibling("ca.key"));
+        Signature signer = Signature.getInstance(old.getSigAlgName());
+        signer.initSign(KeyFactory.getInstance("EC")
+                .generatePrivate(
+                        new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(key.replaceAll("-----.*-----", "")))));
+        byte[] signature;
+        // With the length of the old one, nothing else in the encoding changes.
+        do {
+            signer.update(signed);
+            signature = signer.sign();
+        } while (signature.length != old.getSignature().length);
+        byte[] whole = old.getEncoded();
+        System.arraycopy(signed, 0, whole, 4, signed.length);
+        System.arraycopy(signature, 0, whole, whole.length - signature.length, signature.length);
+        Files.writeString(
+                issued.certificate(),
+                "-----BEGIN CERTIFICATE-----\n" + Base64.getMimeEncoder().encodeToString(whole)
+                        + "\n-----END CERTIFICATE-----\n");
     }
 
     @Test

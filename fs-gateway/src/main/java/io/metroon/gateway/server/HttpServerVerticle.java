@@ -13,6 +13,8 @@ import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
 import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /** One HTTP server on one event loop; several share a port. Undeploying it lets requests in flight finish. */
@@ -25,6 +27,7 @@ public final class HttpServerVerticle extends VerticleBase {
     private final boolean http2;
     private final Handler<HttpServerRequest> router;
     private final Dispatcher dispatcher;
+    private final EncryptedConnections encrypted = new EncryptedConnections();
     private @Nullable HttpServer server;
 
     public HttpServerVerticle(
@@ -42,6 +45,7 @@ public final class HttpServerVerticle extends VerticleBase {
                 .connectionHandler(connection -> {
                     keepRecordBufferSmall(connection);
                     IdleGuard.addTo(connection);
+                    encrypted.add(connection);
                 })
                 .invalidRequestHandler(dispatcher::refuseUndecodable)
                 .requestHandler(router)
@@ -93,6 +97,11 @@ public final class HttpServerVerticle extends VerticleBase {
         return server == null
                 ? Future.succeededFuture()
                 : server.updateSSLOptions(http2 ? tls : tls.copy().setUseAlpn(false));
+    }
+
+    /** Closes the connections whose session of TLS matches. From any thread. */
+    public void closeConnections(Predicate<SSLSession> unwanted) {
+        encrypted.closeIf(unwanted);
     }
 
     /** The port, or 0 before it listens. */

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -86,6 +87,14 @@ final class PeerAcceptor {
             }
         }
         return heard;
+    }
+
+    /** Closes the connections of peers that match. */
+    void closeIf(Predicate<NetSocket> unwanted) {
+        List.copyOf(identified).stream()
+                .map(incoming -> incoming.socket)
+                .filter(unwanted)
+                .forEach(PeerLink::abort);
     }
 
     /** A connection that ended before TLS was established. */

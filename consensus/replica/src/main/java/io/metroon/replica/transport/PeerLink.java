@@ -9,6 +9,7 @@ import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.util.function.IntConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -274,6 +275,14 @@ final class PeerLink {
         if (silentChecks >= TcpPeerNetwork.SILENT_CHECKS) {
             complain(name() + " has sent nothing for "
                     + TcpPeerNetwork.SILENT_CHECKS * TcpPeerNetwork.ROUND_MILLIS / 1_000 + " s");
+            abort(current);
+        }
+    }
+
+    /** Replaces the connection if it matches. */
+    void closeIf(Predicate<NetSocket> unwanted) {
+        NetSocket current = socket;
+        if (current != null && unwanted.test(current)) {
             abort(current);
         }
     }

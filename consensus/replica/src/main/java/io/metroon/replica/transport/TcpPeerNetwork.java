@@ -12,6 +12,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,6 +178,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
         round = vertx.setTimer(ROUND_MILLIS, ignored -> {
             nextRound();
             checkSilence();
+            closeRevoked();
             // Otherwise a disk that hangs would take one worker after the other.
             if (saved.isComplete()) {
                 saved = savePositions();
@@ -241,6 +244,19 @@ public final class TcpPeerNetwork implements PeerNetwork {
             Set<Integer> heard = incoming.checkSilence();
             links.forEach((node, link) -> link.checkSilence(heard.contains(node) || !greeting.expectsReports(node)));
         }
+    }
+
+    private void closeRevoked() {
+        PeerAcceptor incoming = acceptor;
+        if (incoming != null && tls != null) {
+            incoming.closeIf(this::isRevoked);
+            links.values().forEach(link -> link.closeIf(this::isRevoked));
+        }
+    }
+
+    private boolean isRevoked(NetSocket socket) {
+        SSLSession session = socket.sslSession();
+        return tls != null && session != null && tls.isRevoked(session);
     }
 
     private void called(int node) {

@@ -31,6 +31,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -85,6 +86,11 @@ class PeerTlsTest {
                     .setKeyCertOptions(key())
                     .setTrustOptions(trust())
                     .setHostnameVerificationAlgorithm("");
+        }
+
+        @Override
+        public boolean isRevoked(SSLSession session) {
+            return false;
         }
 
         private PemKeyCertOptions key() {

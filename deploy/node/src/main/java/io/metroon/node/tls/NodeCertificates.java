@@ -55,6 +55,8 @@ public final class NodeCertificates implements PeerTls {
     /** Absent if no certificate can name a user. */
     private volatile @Nullable UserCertificates users;
 
+    private volatile RevokedCertificates revoked;
+
     private final Set<String> hosts = ConcurrentHashMap.newKeySet();
     private volatile String refusal = "";
 
@@ -87,6 +89,7 @@ public final class NodeCertificates implements PeerTls {
         loaded = load(read());
         toGateways = toGateways(loaded);
         users = users(loaded);
+        revoked = new RevokedCertificates(trusted(loaded));
         hosts.addAll(loaded.clients.hosts());
     }
 
@@ -169,6 +172,7 @@ public final class NodeCertificates implements PeerTls {
             }
             Loaded found = load(contents);
             UserCertificates named = users(found);
+            RevokedCertificates listed = new RevokedCertificates(trusted(found));
             if (found.expiry.isBefore(Instant.now()) && found.expiry.isBefore(loaded.expiry)) {
                 throw new IOException("the new certificate ran out on " + day(found.expiry));
             }
@@ -178,6 +182,7 @@ public final class NodeCertificates implements PeerTls {
             loaded = found;
             toGateways = toGateways(found);
             users = named;
+            revoked = listed;
             refusal = "";
             LOG.info("new connections use new certificates, valid until {}", day(found.expiry));
             return true;
@@ -225,6 +230,20 @@ public final class NodeCertificates implements PeerTls {
                 : known.atOtherEnd(session)
                         .filter(user -> user.cluster().equals(cluster))
                         .map(CertifiedUser::name);
+    }
+
+    @Override
+    public boolean isRevoked(SSLSession session) {
+        return revoked.atOtherEnd(session);
+    }
+
+    /**
+     * Whether a connection to the gateway must end: its certificate is revoked, or was a user's and has run out. That ends its streams,
+     * and makes a client show its renewed certificate.
+     */
+    public boolean hasLapsed(SSLSession session) {
+        UserCertificates known = users;
+        return isRevoked(session) || (known != null && known.hasRunOut(session));
     }
 
     /** The host names for which the certificate for clients is valid, in lower case. The set follows renewals. */

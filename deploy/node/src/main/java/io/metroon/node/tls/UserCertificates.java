@@ -35,11 +35,20 @@ final class UserCertificates {
 
     /** The user at the other end of a connection; empty if there is none, or if the certificate has run out. */
     Optional<CertifiedUser> atOtherEnd(SSLSession session) {
+        Shown shown = known(session);
+        return System.currentTimeMillis() < shown.untilMillis() ? shown.user() : Optional.empty();
+    }
+
+    /** Whether the other end was a user until its certificate ran out. */
+    boolean hasRunOut(SSLSession session) {
+        return known(session).user().isPresent() && atOtherEnd(session).isEmpty();
+    }
+
+    private Shown known(SSLSession session) {
         if (!(session.getValue(KNOWN) instanceof Shown)) {
             session.putValue(KNOWN, shown(session));
         }
-        Shown shown = (Shown) session.getValue(KNOWN);
-        return System.currentTimeMillis() < shown.untilMillis() ? shown.user() : Optional.empty();
+        return (Shown) session.getValue(KNOWN);
     }
 
     private Shown shown(SSLSession session) {
