@@ -104,11 +104,13 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     @Override
     public boolean run(CompletableFuture<?> awaited) {
         Connection used;
+        HttpReply answer;
         try {
             used = connection == null ? connect() : connection;
             if (used == null || !exchange(used, awaited)) {
                 return false;
             }
+            answer = reader.reply(reader.takeBody());
         } catch (IOException | RuntimeException | OutOfMemoryError failure) {
             fail(failure);
             return true;
@@ -118,7 +120,7 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
             connections.discard(used);
         }
         connections.release(reusable ? used : null);
-        reply.complete(reader.reply(reader.takeBody()));
+        reply.complete(answer);
         return true;
     }
 

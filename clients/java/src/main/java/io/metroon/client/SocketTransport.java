@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -33,17 +34,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class SocketTransport implements Transport {
     private static final long TIMER_IDLE_SECONDS = 10;
+    private static final Duration THREAD_PAUSE = Duration.ofMillis(10);
     /** With a quick start, shorter content is sent as one request. */
     private static final int SHORT_UPLOAD_BYTES = 64 << 10;
 
     private static final HttpCall READY = HttpCall.get("/health/ready", Map.of());
 
     /** A burst leaves hundreds of them, each with its stack, so idle ones end soon. */
-    private final ExecutorService threads = new ThreadPoolExecutor(
-            0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(), SocketTransport::thread);
+    private final ExecutorService threads;
 
-    /** Not shut down by {@link #close}, so that calls between two attempts still get to fail. Its thread ends when it has no task. */
-    private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, SocketTransport::thread);
+    /**
+     * Its thread starts at once, since it is needed when no other can be started. After {@link #close} it ends when it has no task, so
+     * that calls between two attempts still get to fail.
+     */
+    private final ScheduledThreadPoolExecutor timer;
 
     private final Map<URI, Connections> forRequests = new ConcurrentHashMap<>();
 
@@ -57,7 +61,12 @@ final class SocketTransport implements Transport {
     private @Nullable VertxStreams streams;
     private volatile boolean closed;
 
-    SocketTransport(boolean quickStart, int connectionsMax, Tls tls, Supplier<VertxStreams> makeStreams) {
+    SocketTransport(
+            boolean quickStart,
+            int connectionsMax,
+            Tls tls,
+            Supplier<VertxStreams> makeStreams,
+            ThreadFactory factory) {
         if (connectionsMax < 1) {
             throw new IllegalArgumentException("a client needs at least one connection");
         }
@@ -65,13 +74,15 @@ final class SocketTransport implements Transport {
         this.connectionsMax = connectionsMax;
         this.tls = tls;
         this.makeStreams = makeStreams;
+        threads = new ThreadPoolExecutor(0, Integer.MAX_VALUE, 2, TimeUnit.SECONDS, new SynchronousQueue<>(), factory);
+        timer = new ScheduledThreadPoolExecutor(1, factory);
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(TIMER_IDLE_SECONDS, TimeUnit.SECONDS);
-        timer.allowCoreThreadTimeOut(true);
         streams = quickStart ? null : makeStreams.get();
+        boolean unused = timer.prestartCoreThread();
     }
 
-    private static Thread thread(Runnable task) {
+    static Thread thread(Runnable task) {
         Thread thread = new Thread(task, "metroon-request");
         thread.setDaemon(true);
         return thread;
@@ -109,6 +120,9 @@ final class SocketTransport implements Transport {
             threads.execute(task);
         } catch (RejectedExecutionException closing) {
             thread(task).start(); // so that its requests fail
+        } catch (OutOfMemoryError noThread) {
+            // Dropped work would keep its connection and its place in a batcher for ever.
+            schedule(THREAD_PAUSE, () -> serve(work));
         }
     }
 
@@ -228,6 +242,7 @@ final class SocketTransport implements Transport {
     public void close() {
         closed = true;
         threads.shutdown();
+        timer.allowCoreThreadTimeOut(true);
         forRequests.values().forEach(Connections::close);
         forChecks.values().forEach(Connections::close);
         synchronized (this) {

@@ -24,7 +24,8 @@ interface Transport extends AutoCloseable {
      * @param connectionsMax connections to one endpoint
      */
     static Transport open(boolean quickStart, int connectionsMax, Tls tls) {
-        return new SocketTransport(quickStart, connectionsMax, tls, () -> new VertxStreams(connectionsMax, tls));
+        return new SocketTransport(
+                quickStart, connectionsMax, tls, () -> new VertxStreams(connectionsMax, tls), SocketTransport::thread);
     }
 
     /** Checks a timeout. */

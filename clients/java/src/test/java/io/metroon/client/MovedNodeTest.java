@@ -29,7 +29,8 @@ class MovedNodeTest {
         server.start();
         URI node = URI.create("http://node.test:" + server.getAddress().getPort());
         AddressResolverOptions names = new AddressResolverOptions().setHostsPath(hosts.toString());
-        Transport transport = new SocketTransport(false, 1, Tls.USUAL, () -> new VertxStreams(1, Tls.USUAL, names));
+        Transport transport = new SocketTransport(
+                false, 1, Tls.USUAL, () -> new VertxStreams(1, Tls.USUAL, names), SocketTransport::thread);
         try {
             Callable<Boolean> answers = () -> transport
                     .send(node, HttpCall.get("/", Map.of()), Duration.ofSeconds(10))

@@ -20,6 +20,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.ThreadFactory;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -79,6 +81,27 @@ class SocketTransportTest {
     private static TransportFailure failureOf(CompletableFuture<HttpReply> reply) {
         return (TransportFailure)
                 reply.handle((none, failure) -> Pending.cause(failure)).join();
+    }
+
+    @Test
+    void aRequestForWhichNoThreadCanBeStarted_isSentWhenOneCan() throws Exception {
+        AtomicInteger refusals = new AtomicInteger();
+        ThreadFactory limited = task -> {
+            if (refusals.getAndDecrement() > 0) {
+                throw new OutOfMemoryError("unable to create native thread");
+            }
+            return SocketTransport.thread(task);
+        };
+        try (Transport fresh = new SocketTransport(true, 1, Tls.USUAL, () -> null, limited)) {
+            refusals.set(3);
+            CompletableFuture<HttpReply> reply = fresh.send(node, GET, LONG);
+
+            server.close();
+            server = listener.accept();
+            answer(OK);
+
+            assertThat(reply.join().body()).asString().isEqualTo("ok");
+        }
     }
 
     @Test
