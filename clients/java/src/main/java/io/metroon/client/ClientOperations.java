@@ -462,13 +462,13 @@ final class ClientOperations {
 
     /**
      * For blocking callers: a subscription from now on waits until a node has said which revision that is, or until it has ended.
-     * Otherwise a change that the caller makes next could come before it.
+     * Otherwise a change that the caller makes next could come before it. An event loop can't wait, since it may be the one to read the answer.
      */
     Flow.Publisher<WatchEvent> begunWatch(MetroonPath path, long after, Executor receiver) {
         return subscriber -> {
             EventDelivery delivery = new EventDelivery(subscriber, receiver);
             subscribe(path, after, delivery, subscriber, () -> {});
-            if (after == Watching.FROM_NOW) {
+            if (after == Watching.FROM_NOW && !VertxStreams.isOnEventLoop()) {
                 try {
                     Pending.ofRead(delivery.begun(), begun -> delivery).await();
                 } catch (MetroonException interrupted) {

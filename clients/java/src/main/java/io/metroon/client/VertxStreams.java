@@ -2,6 +2,7 @@ package io.metroon.client;
 
 import io.metroon.client.Transport.ByteSink;
 import io.netty.buffer.Unpooled;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -210,6 +211,10 @@ final class VertxStreams {
                 })
                 .endHandler(end -> reply.tryComplete(reply(response, body.getBytes())));
         return reply.future();
+    }
+
+    static boolean isOnEventLoop() {
+        return Context.isOnEventLoopThread();
     }
 
     private static HttpReply reply(HttpClientResponse response, byte[] body) {

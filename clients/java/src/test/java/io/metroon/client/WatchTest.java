@@ -118,6 +118,22 @@ class WatchTest {
     }
 
     @Test
+    void anActionOnTheEventLoop_canBeginAnotherWatch() {
+        cluster.stream(event("progress", 4));
+        CompletableFuture<CompletableFuture<Void>> inner = new CompletableFuture<>();
+        try (MetroonClient direct = MetroonClient.builder()
+                .endpoints(cluster.endpoints())
+                .discovery(false)
+                .executor(Runnable::run)
+                .build()) {
+            CompletableFuture<Void> unused = direct.blocking()
+                    .watch("/a", event -> inner.complete(direct.blocking().watch("/b", other -> {})));
+
+            assertThat(inner).succeedsWithin(Duration.ofSeconds(20));
+        }
+    }
+
+    @Test
     void aThreadThatWaitsForAWatchToBegin_canBeInterrupted() {
         Thread.currentThread().interrupt();
         try {
