@@ -12,7 +12,9 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -152,6 +154,31 @@ class ContentStreamsTest {
         });
         try (InputStream in = new GZIPInputStream(fs.open("/f"))) {
             assertThat(in.readAllBytes()).containsExactly(7);
+        }
+    }
+
+    @Test
+    void aReplacedLocalFile_isPrivateUntilItIsComplete_andKeepsItsOwnerWhereThatIsAllowed() throws IOException {
+        Path file = Files.createFile(temporary.resolve("f"));
+        if (Files.getAttribute(file, "unix:uid").equals(0)) {
+            Files.setAttribute(file, "unix:uid", 4711);
+        }
+        Files.setAttribute(file, "unix:mode", 0440);
+        Map<String, Object> before = Files.readAttributes(file, "unix:uid,gid,mode");
+
+        LocalFile.replace(file, out -> {
+            assertThat(temporary).isDirectoryContaining(part -> !part.equals(file) && isPrivate(part));
+            return 0;
+        });
+
+        assertThat(Files.readAttributes(file, "unix:uid,gid,mode")).isEqualTo(before);
+    }
+
+    private static boolean isPrivate(Path file) {
+        try {
+            return Files.getPosixFilePermissions(file).equals(PosixFilePermissions.fromString("rw-------"));
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
         }
     }
 

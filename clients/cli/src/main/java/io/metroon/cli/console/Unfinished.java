@@ -13,6 +13,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HexFormat;
 import java.util.Iterator;
@@ -84,7 +86,7 @@ public final class Unfinished implements AutoCloseable {
     }
 
     /**
-     * Creates a file, or replaces one and keeps its permissions. Anything else, such as a pipe or {@code /dev/null}, is
+     * Creates a file, or replaces one and keeps its permissions, and its owner and group if that is allowed. Anything else, such as a pipe or {@code /dev/null}, is
      * written to directly.
      *
      * @param secret whether only the owner may read the file, whatever the umask or the permissions of the replaced
@@ -106,13 +108,29 @@ public final class Unfinished implements AutoCloseable {
         }
         // Replaces the file that a symlink leads to, not the symlink.
         try (Unfinished file = nextTo(exists ? target.toRealPath() : target)) {
-            try (OutputStream out = secret ? file.create(OWNER_ONLY) : file.create()) {
+            try (OutputStream out = secret || exists ? file.create(OWNER_ONLY) : file.create()) {
                 filling.fill(out);
             }
+            // First, since the permissions may forbid it.
+            sync(file.path, StandardOpenOption.WRITE);
             if (exists && !secret) {
-                Files.setPosixFilePermissions(file.path, Files.getPosixFilePermissions(target));
+                file.takeRightsOfTarget();
             }
-            new Unfinished(instead.get().orElse(file.target), file.path).finish();
+            new Unfinished(instead.get().orElse(file.target), file.path).rename();
+        }
+    }
+
+    private void takeRightsOfTarget() throws IOException {
+        PosixFileAttributes old = Files.readAttributes(target, PosixFileAttributes.class);
+        // The owner of the directory could have put a symlink in its place.
+        PosixFileAttributeView made =
+                Files.getFileAttributeView(path, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
+        made.setPermissions(old.permissions());
+        try {
+            made.setGroup(old.group());
+            made.setOwner(old.owner());
+        } catch (FileSystemException notAllowed) {
+            // Only root can give a file away.
         }
     }
 
@@ -144,6 +162,10 @@ public final class Unfinished implements AutoCloseable {
                 }
             }
         }
+        rename();
+    }
+
+    private void rename() throws IOException {
         Files.move(path, target, StandardCopyOption.ATOMIC_MOVE);
         Path parent = target.getParent();
         if (parent != null) {

@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,27 @@ class UnfinishedTest {
         Unfinished.file(file, true, out -> out.write('y'));
         assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
                 .isEqualTo("rw-------");
+    }
+
+    @Test
+    void replacedFile_isPrivateUntilItIsComplete_andKeepsItsOwnerWhereThatIsAllowed() throws IOException {
+        Path file = Files.createFile(directory.resolve("f"));
+        if (Files.getAttribute(file, "unix:uid").equals(0)) {
+            Files.setAttribute(file, "unix:uid", 4711);
+            Files.setAttribute(file, "unix:gid", 4712);
+        }
+        Files.setAttribute(file, "unix:mode", 0440);
+        Map<String, Object> before = Files.readAttributes(file, "unix:uid,gid,mode");
+        Path part = directory.resolve(".f.unfinished-" + ProcessHandle.current().pid());
+
+        Unfinished.file(file, false, out -> {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(part)))
+                    .isEqualTo("rw-------");
+            out.write('x');
+        });
+
+        assertThat(Files.readAttributes(file, "unix:uid,gid,mode")).isEqualTo(before);
+        assertThat(file).hasContent("x");
     }
 
     @Test
