@@ -6,6 +6,7 @@ import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.NextCommand;
 import io.metroon.cli.console.PathArguments;
 import io.metroon.cli.console.Terminal;
+import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,9 @@ public final class Main {
     /** Commands that need the full list of commands. */
     private static final Set<String> OF_SEVERAL = Set.of("help", "completion", "install");
 
+    /** Commands that pass arguments on, which picocli must not replace by a file's content if they begin with {@code @}. */
+    private static final Set<String> WITH_FREE_TEXT = Set.of("lock", "xattr");
+
     private Main() {}
 
     /** Runs the command and ends the process with its {@link ExitCode}. */
@@ -40,6 +44,11 @@ public final class Main {
         Terminal terminal = Terminal.ofProcess();
         int code = run(terminal, Arguments.exact(args));
         terminal.out().flush();
+        Optional<IOException> lost = terminal.outFailure();
+        if (code == ExitCode.DONE && lost.isPresent() && !terminal.hasReaderLeft()) {
+            new ErrorReporter(terminal).say(lost.get(), List.of(args).contains("--json"));
+            code = ExitCode.REFUSED;
+        }
         System.exit(code);
     }
 
@@ -57,7 +66,7 @@ public final class Main {
             ServiceLoader.load(MetroonCommand.class)
                     .forEach(other -> parent(metroon, other.below()).addSubcommand(other));
         }
-        return configured(metroon, terminal);
+        return configured(metroon, terminal).setExpandAtFiles(args.length == 0 || !WITH_FREE_TEXT.contains(args[0]));
     }
 
     /** Turns {@code members --json} into {@code members list --json}. */

@@ -17,6 +17,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -35,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands that need more than the client's simulated cluster, against the real gateway and namespace. */
 @Tag("full")
@@ -275,6 +278,68 @@ class GatewayCommandsTest {
     }
 
     @Test
+    void lock_stopsTheChildrenOfAKilledCommand_beforeItIsReleased() throws IOException {
+        String script = "cd " + home + "; sleep 30 >/dev/null 2>&1 & echo $! > child; kill $$";
+
+        assertThat(run("lock", "/job", "sh", "-c", script)).isEqualTo(143);
+
+        assertThat(runs("child")).isFalse();
+    }
+
+    @Test
+    void argumentsThatBeginWithAnAtSign_reachTheirCommandOrAttribute() throws IOException {
+        String argument = "@" + Files.writeString(home.resolve("body"), "word");
+
+        done("lock", "/job", "sh", "-c", "printf %s \"$1\" > " + home.resolve("seen"), "sh", argument);
+        done("xattr", "set", "/job", "user.owner", argument);
+
+        assertThat(home.resolve("seen")).hasContent(argument);
+        assertThat(done("xattr", "get", "/job", "user.owner")).contains(argument);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"cat /f", "get /f -", "ls /"})
+    void outputThatCannotBeWritten_failsTheCommand(String command) throws Exception {
+        write("/f", "content");
+
+        Process full = builder(environment(), command.split(" ", -1))
+                .redirectOutput(new File("/dev/full"))
+                .start();
+
+        assertThat(full.errorReader().lines()).singleElement().asString().startsWith("metroon: standard output: ");
+        assertThat(full.waitFor()).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"watch --after 0 /", "cat /f"})
+    void aCommandWhoseReaderHasLeft_endsQuietly(String command) throws Exception {
+        write("/f", "content");
+        Process unread = process(environment(), command.split(" ", -1));
+        try {
+            unread.getInputStream().close();
+
+            assertThat(unread.waitFor(30, TimeUnit.SECONDS)).isTrue();
+            assertThat(unread.errorReader().lines()).noneMatch(line -> line.startsWith("metroon"));
+            assertThat(unread.exitValue()).isZero();
+        } finally {
+            unread.destroyForcibly();
+        }
+    }
+
+    @Test
+    void getToDevStdout_appendsToTheLogThatItLeadsTo() throws Exception {
+        write("/f", "new");
+        Path log = Files.writeString(home.resolve("log"), "old ");
+
+        Process get = builder(environment(), "get", "/f", "/dev/stdout")
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
+                .start();
+
+        assertThat(get.waitFor()).isZero();
+        assertThat(log).hasContent("old new");
+    }
+
+    @Test
     void interruptedImport_saysWhichCommandContinues() throws Exception {
         metroon.cluster().node(1).fail(Fault.HANG_BEFORE);
         String node = metroon.cluster().node(1).url();
@@ -289,6 +354,10 @@ class GatewayCommandsTest {
 
     /** The command in a process of its own, which can be interrupted. */
     private static Process process(Map<String, String> environment, String... args) throws IOException {
+        return builder(environment, args).start();
+    }
+
+    private static ProcessBuilder builder(Map<String, String> environment, String... args) {
         List<String> command = new ArrayList<>(List.of(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-XX:TieredStopAtLevel=1",
@@ -298,7 +367,7 @@ class GatewayCommandsTest {
         command.addAll(List.of(args));
         ProcessBuilder builder = new ProcessBuilder(command);
         builder.environment().putAll(environment);
-        return builder.start();
+        return builder;
     }
 
     @Test

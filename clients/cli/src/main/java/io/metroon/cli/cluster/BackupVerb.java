@@ -96,7 +96,7 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
     @Override
     public Integer call() throws IOException {
         requireRecipients();
-        boolean toStandardOutput = file.toString().equals("-");
+        boolean toStandardOutput = Terminal.isOut(file);
         if (!force && !toStandardOutput && Files.isRegularFile(file)) {
             throw new FileAlreadyExistsException(file.toString());
         }
@@ -110,7 +110,7 @@ public final class BackupVerb implements Callable<Integer>, Resumable {
             began = Instant.now();
             Optional<Space.Status> space = withoutContent ? SpaceVerb.ask(client) : Optional.empty();
             if (toStandardOutput) {
-                take(client, progress.counting(terminal.out()));
+                take(client, progress.counting(terminal.content()));
             } else {
                 Optional<Path> earlier = Files.isRegularFile(file) ? Optional.of(file.toRealPath()) : Optional.empty();
                 Unfinished.file(

@@ -34,6 +34,11 @@ public final class Output {
         return terminal.out();
     }
 
+    /** Whether standard output takes no more. */
+    public boolean hasFailed() {
+        return terminal.outFailure().isPresent();
+    }
+
     /** With {@code --json}, prints a document on one line. */
     public void json(Consumer<ObjectNode> fill) {
         if (json) {

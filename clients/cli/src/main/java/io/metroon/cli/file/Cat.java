@@ -7,6 +7,7 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -59,7 +60,7 @@ public final class Cat implements Callable<Integer> {
                 if (input.path() == null) {
                     terminal.in().transferTo(terminal.out());
                 } else {
-                    client.blocking().getContent(input.path(), terminal.out());
+                    terminal.show(out -> client.blocking().getContent(Objects.requireNonNull(input.path()), out));
                 }
             }
         }

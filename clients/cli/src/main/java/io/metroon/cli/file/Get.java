@@ -49,8 +49,8 @@ public final class Get implements Callable<Integer> {
     public Integer call() throws IOException {
         try (MetroonClient client = at.connect(cluster);
                 Progress progress = print.progress("get", Progress.Unit.BYTES)) {
-            if (file.toString().equals("-")) {
-                client.blocking().getContent(path, terminal.out());
+            if (Terminal.isOut(file)) {
+                terminal.show(out -> client.blocking().getContent(path, out));
             } else {
                 Path target = Files.isDirectory(file) ? LocalPaths.child(file, path.name()) : file;
                 Unfinished.file(target, false, out -> client.blocking().getContent(path, progress.counting(out)));

@@ -49,7 +49,7 @@ public final class WatchVerb implements Runnable {
         try (MetroonClient client = cluster.builder().build();
                 Watcher changes = client.blocking().watch(path, after)) {
             boolean upToDate = false;
-            while (!(once && upToDate) && changes.hasNext()) {
+            while (!(once && upToDate) && !print.hasFailed() && changes.hasNext()) {
                 WatchEvent event = changes.next();
                 upToDate = event instanceof WatchEvent.Progress;
                 show(event);

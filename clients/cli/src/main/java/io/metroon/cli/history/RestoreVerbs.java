@@ -41,7 +41,7 @@ final class RestoreVerbs {
 
         @Override
         int run(Versions versions) {
-            versions.read(file, id, terminal.out());
+            terminal.show(out -> versions.read(file, id, out));
             return ExitCode.DONE;
         }
     }

@@ -18,6 +18,11 @@ import java.util.concurrent.TimeUnit;
 final class LockedProcess {
     private static final long CHECK_MILLIS = 100;
 
+    /** The exit code of a process that a signal has ended is this plus the number of the signal. */
+    private static final int SIGNALLED = 128;
+
+    private static final int SIGNALS = 64;
+
     private final MetroonPath path;
     private final HeldLock lock;
     private final Duration ttl;
@@ -47,6 +52,10 @@ final class LockedProcess {
             Process process = start(command);
             watchdog.watch(process);
             int code = await(process, watchdog);
+            if (code > SIGNALLED && code <= SIGNALLED + SIGNALS) {
+                // It could not wait for its children, which would work beside the next holder.
+                processes.stop(allowed());
+            }
             release(); // waits until a stop has ended the children too, for which the watchdog stays
             return code;
         } finally {
