@@ -8,6 +8,7 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
+import io.metroon.client.RealPaths;
 import io.metroon.client.RenameMode;
 import io.metroon.gateway.facade.HiddenAttributes;
 import io.metroon.namespace.Reply;
@@ -116,7 +117,12 @@ public final class DirectoryRestore {
     /** Only the directory of an upload has no versions. In any other, each step of the copy would leave one, perhaps locked. */
     private String stagingPrefix(MetroonPath parent) {
         try {
-            return cluster.versions().status(parent).directory().isPresent() ? ObjectKey.UPLOAD_PREFIX : ".";
+            return cluster.versions()
+                            .status(RealPaths.of(cluster, parent))
+                            .directory()
+                            .isPresent()
+                    ? ObjectKey.UPLOAD_PREFIX
+                    : ".";
         } catch (io.metroon.client.RefusedException refused) {
             // An earlier release has no such route.
             if (refused.status() == 404) {

@@ -207,7 +207,9 @@ class ArchiveCommandsTest {
                                     .lock(Duration.ofDays(1), Versions.LockMode.COMPLIANCE));
             String archive = archived(fs);
 
-            assertThat(run("restore", archive, "--path", "/p", "--to", "/kept/p"))
+            fs.createSymlink("/link", "kept");
+
+            assertThat(run("restore", archive, "--path", "/p", "--to", "/link/p"))
                     .startsWith("0 ");
 
             assertThat(fs.versions().status(kept).versions()).isZero();

@@ -227,7 +227,7 @@ public final class Archive implements AutoCloseable {
      */
     void begin(String cluster, long epoch, boolean existed) throws IOException {
         boolean allowed = location.has(BEGIN);
-        if (existed && !allowed && !followsPlain()) {
+        if (existed && !allowed) {
             throw new IOException("it has vanished from archive.location. Mount it or put it back; to begin a new one"
                     + " instead, create an empty file \"" + BEGIN + "\" there");
         }

@@ -197,16 +197,25 @@ final class ArchiveWriter {
         }
     }
 
-    private boolean isRecorded() {
-        return new ChunkSpace(namespace.state().view())
-                .hasArchive(source.cluster(), retention.own().archive());
+    /** An encrypted archive has a place of its own, beside the plain one. */
+    private String place() {
+        return retention.own().archive() + (archive.isEncrypted() ? "/encrypted" : "");
+    }
+
+    private boolean isRecorded(String place) {
+        return new ChunkSpace(namespace.state().view()).hasArchive(source.cluster(), place);
+    }
+
+    /** Whether this archive, or the plain one that it is to follow, has been at the location and is not there now. */
+    private boolean hasVanished() throws IOException {
+        return continued || isRecorded(place()) || (isRecorded(retention.own().archive()) && !archive.followsPlain());
     }
 
     /** Only the log can tell the next leader that there must be an archive. */
     private void recordPlace() {
         try {
-            if (Feature.RECORDED_ARCHIVE.isIn(namespace.featureLevel()) && !isRecorded()) {
-                source.recordArchive(retention.own().archive());
+            if (Feature.RECORDED_ARCHIVE.isIn(namespace.featureLevel()) && !isRecorded(place())) {
+                source.recordArchive(place());
             }
         } catch (IOException e) {
             // A cluster that takes no changes still needs its last ones archived.
@@ -274,7 +283,7 @@ final class ArchiveWriter {
             return Optional.empty();
         } else if (count == 0) {
             source.catchUp();
-            archive.begin(source.cluster(), source.epoch(), continued || isRecorded());
+            archive.begin(source.cluster(), source.epoch(), hasVanished());
             LOG.info("a new archive begins at {}", settings.location());
         }
         if (maintenance != null && maintenance.isDone()) {

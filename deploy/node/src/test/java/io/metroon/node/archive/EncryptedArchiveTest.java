@@ -218,6 +218,16 @@ class EncryptedArchiveTest implements ArchiveWriter.Source, KeySource {
     }
 
     @Test
+    void anEncryptedArchiveThatVanishesBesideThePlainOne_isAnAlarm(@TempDir Path away) throws Exception {
+        settle(writer(new Archive(store())));
+        newRecipient();
+        ArchiveWriter writer = settle(leader());
+        Files.move(directory.resolve("encrypted"), away.resolve("encrypted"));
+
+        assertThat(settle(writer).alarms()).anyMatch(alarm -> alarm.contains("has vanished"));
+    }
+
+    @Test
     void thePlainArchive_keepsItsChunksForTheTimeOfRetention() throws Exception {
         settle(writer(new Archive(store())));
         newRecipient();
