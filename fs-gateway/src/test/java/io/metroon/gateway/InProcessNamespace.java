@@ -46,6 +46,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     private final AtomicInteger interloperAt = new AtomicInteger();
     private volatile boolean waiting;
     private volatile boolean lagsInAccounts;
+    private final AtomicInteger linearizableReads = new AtomicInteger();
     private final AtomicInteger commands = new AtomicInteger();
     private final AtomicInteger answersToLose = new AtomicInteger();
     private final AtomicInteger queries = new AtomicInteger();
@@ -149,6 +150,7 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     @Override
     public CompletionStage<RevisionedReply> query(Query query, ReadMode mode, Duration wait) {
         queries.incrementAndGet();
+        linearizableReads.addAndGet(mode instanceof ReadMode.Linearizable ? 1 : 0);
         freshness.set(mode);
         if (waiting && mode instanceof ReadMode.AtLeast later && later.revision() > namespace.revision()) {
             Executor afterWaiting = CompletableFuture.delayedExecutor(wait.toMillis(), TimeUnit.MILLISECONDS);
@@ -159,7 +161,15 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
                 && mode instanceof ReadMode.Stale
                 && query instanceof Query.Account account
                 && account.about() instanceof AccountQuery.Credentials) {
-            return answer(() -> namespace.query(new Query.Account(new AccountQuery.Credentials("", 0))), mode, wait);
+            return answer(
+                    () -> new RevisionedReply(
+                            0,
+                            namespace
+                                    .query(new Query.Account(new AccountQuery.Credentials("", 0)))
+                                    .reply(),
+                            false),
+                    mode,
+                    wait);
         }
         return recalls.read(left -> answer(() -> namespace.query(query, mode), mode, left), wait);
     }
@@ -169,6 +179,10 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
         queries.incrementAndGet();
         freshness.set(mode);
         return recalls.read(left -> answer(() -> namespace.query(several, mode), mode, left), wait);
+    }
+
+    public int linearizableReads() {
+        return linearizableReads.get();
     }
 
     /** From now on stale reads find no user and no token, as at a node that lags. */

@@ -207,7 +207,7 @@ class OneWriterTest {
             old.getOutputStream().close();
         }
         assertThat(old.waitFor()).isNotZero();
-        // So many refusals that the node answers the heartbeat with 429 for a minute.
+        // So many refusals that the node answers the heartbeat with 429.
         await().atMost(Duration.ofSeconds(40))
                 .until(() -> shell("for i in $(seq 20); do LC_ALL=C stat -f a/pod; done 2>&1 | grep 'not connected'")
                                 .waitFor()

@@ -26,6 +26,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Function;
@@ -63,6 +64,9 @@ public final class Authenticator {
     /** By a hash of the name. They save a request the way to a query thread and back, until a user or token changes. */
     private final AtomicReferenceArray<@Nullable Lookup> lookups = new AtomicReferenceArray<>(LOOKUPS);
 
+    /** Reads at the cluster for addresses that have sent too many wrong tokens. */
+    private final Semaphore doubtedTokens = new Semaphore(4);
+
     private volatile boolean closedToAll;
 
     /**
@@ -80,8 +84,8 @@ public final class Authenticator {
 
     private record Lookup(AccountQuery about, long accountsRevision, long nanos, Stored found) {}
 
-    /** The user and the token that a login names, as stored. */
-    private record Stored(@Nullable User user, @Nullable Token token) {
+    /** The user and the token that a login names, as stored at a revision. */
+    private record Stored(@Nullable User user, @Nullable Token token, long revision) {
         long credential() {
             return token != null ? token.number() : user != null ? user.passwordRevision() : 0;
         }
@@ -249,13 +253,31 @@ public final class Authenticator {
         }
         // This node may lag, so only a linearizable read tells that there are no users.
         Future<Stored> here =
-                service.hasUsers() ? stored(login, LOCAL, context) : Future.succeededFuture(new Stored(null, null));
+                service.hasUsers() ? stored(login, LOCAL, context) : Future.succeededFuture(new Stored(null, null, 0));
         return here.compose(first -> (service.hasUsers() ? check(login, first, client, context) : NO_CALLER)
                         .compose(caller -> caller.isPresent()
                                 ? Future.succeededFuture(caller)
-                                : stored(login, LINEARIZABLE, context)
+                                : fromCluster(login, first, client, context)
                                         .compose(now -> recheck(login, first, now, client, context))))
                 .map(Identified::new);
+    }
+
+    /** Asks the cluster about a login that this node finds wrong. A flood of wrong tokens gets few such reads. */
+    private Future<Stored> fromCluster(Login login, Stored here, String client, Context context) {
+        BearerToken token = login.token();
+        if (token == null || failures.hasFewTokens(client)) {
+            return stored(login, LINEARIZABLE, context);
+        }
+        // The number of a token is the revision that made it.
+        if (token.number() <= here.revision()) {
+            throw HttpErrors.tooManyWrongTokens();
+        }
+        if (!doubtedTokens.tryAcquire()) {
+            throw HttpErrors.tooManyFailures();
+        }
+        return Future.succeededFuture()
+                .compose(permitted -> stored(login, LINEARIZABLE, context))
+                .onComplete(done -> doubtedTokens.release());
     }
 
     private Future<Identified> verifyForeign(String token, String client, Context context) {
@@ -292,7 +314,6 @@ public final class Authenticator {
         return second.map(caller -> {
             if (caller.isEmpty()) {
                 if (login.token() != null) {
-                    // Not before the cluster was asked: clients take this 429 as final, and the token may be new.
                     failures.admitWrongToken(client);
                 }
                 AuditLog.refusedLogin(now.name(), client);
@@ -355,7 +376,7 @@ public final class Authenticator {
         return Future.fromCompletionStage(service.query(new Query.Account(about), mode, timeout), context)
                 .map(answer -> {
                     Reply.Accounts found = (Reply.Accounts) answer.reply();
-                    Stored stored = new Stored(first(found.users()), first(found.tokens()));
+                    Stored stored = new Stored(first(found.users()), first(found.tokens()), answer.revision());
                     lookups.set(place, new Lookup(about, accountsRevision, now, stored));
                     return stored;
                 });

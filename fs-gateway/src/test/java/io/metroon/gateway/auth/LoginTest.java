@@ -165,6 +165,19 @@ class LoginTest {
     }
 
     @Test
+    void aTokenThatThisNodeKnowsToBeWrong_costsTheClusterNothing_afterTooManyOthers() {
+        addRoot();
+        String wrong = "Bearer metroon_1_" + "x".repeat(43);
+        for (int i = 0; i < FailedLogins.FAILURES_MAX; i++) {
+            assertThat(get(wrong).status()).isEqualTo(401);
+        }
+        long before = metroon.service.linearizableReads();
+
+        assertThat(get(wrong).header("www-authenticate")).contains("invalid_token");
+        assertThat(metroon.service.linearizableReads()).isEqualTo(before);
+    }
+
+    @Test
     void aNewToken_worksAtANodeThatLags_alsoAfterTooManyWrongOnes() {
         addRoot();
         for (int i = 0; i <= FailedLogins.FAILURES_MAX; i++) {

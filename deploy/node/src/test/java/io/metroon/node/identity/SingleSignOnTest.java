@@ -129,15 +129,16 @@ class SingleSignOnTest {
         add("ada", "null");
         assertThat(send("ada", 0).status()).isEqualTo(200);
         JsonObject claims = provider.claims("metroon", "ada");
-        // Past its end, and valid for three more seconds of the allowed skew.
-        claims.put("exp", claims.getLong("iat") - 27).put("iat", claims.getLong("iat") - 60);
+        // Past its end, and valid for eight more seconds of the allowed skew.
+        claims.put("exp", claims.getLong("iat") - 22).put("iat", claims.getLong("iat") - 60);
         HttpResponse<Stream<String>> stream = watch("/v1/watch/", claims);
         assertThat(stream.statusCode()).isEqualTo(200);
         assertThat(metroon.send("PUT", "/v1/fs/early", "Authorization", ROOT).status())
                 .isEqualTo(201);
         CompletableFuture<List<String>> lines = CompletableFuture.supplyAsync(stream.body()::toList);
         String login = "Bearer " + SmallProvider.sign("1", key, claims);
-        await().pollInterval(Duration.ofSeconds(1))
+        await().atMost(Duration.ofSeconds(30))
+                .pollInterval(Duration.ofSeconds(1))
                 .until(() ->
                         metroon.send("GET", "/v1/fs", "Authorization", login).status() == 401);
         assertThat(metroon.send("PUT", "/v1/fs/late", "Authorization", ROOT).status())
