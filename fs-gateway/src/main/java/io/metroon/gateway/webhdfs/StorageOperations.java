@@ -23,6 +23,9 @@ final class StorageOperations {
 
     private static final int CHECKSUM_EVERY_BYTES = 1 << 9;
 
+    /** Of all blocks of an answer, each about 500 bytes of JSON. A sparse file can have petabytes at no cost. */
+    private static final int LOCATIONS_MAX = 1 << 10;
+
     private final NodeInfo node;
 
     StorageOperations(NodeInfo node) {
@@ -104,7 +107,7 @@ final class StorageOperations {
 
     private record Blocks(List<Block> list, Stat stat, long revision) {}
 
-    private static Future<Blocks> blocks(HdfsRequest request) {
+    private Future<Blocks> blocks(HdfsRequest request) {
         long offset = request.number("offset", 0);
         long length = request.number("length", Long.MAX_VALUE);
         if (offset < 0 || length < 0) {
@@ -119,15 +122,20 @@ final class StorageOperations {
                 });
     }
 
-    private static List<Block> blocks(long size, long offset, long length) {
+    /** A long range gets larger blocks. Clients lose nothing, since all blocks have the same locations. */
+    private List<Block> blocks(long size, long offset, long length) {
         List<Block> blocks = new ArrayList<>();
         if (offset >= size) {
             return blocks;
         }
         long end = Math.min(length, size - offset) + offset;
-        long first = offset / FileStatusJson.BLOCK_BYTES * FileStatusJson.BLOCK_BYTES;
-        for (long start = first; start < end; start += FileStatusJson.BLOCK_BYTES) {
-            blocks.add(new Block(start, Math.min(FileStatusJson.BLOCK_BYTES, size - start)));
+        int nodes = Math.max(1, node.origins().size());
+        long blockBytes = FileStatusJson.BLOCK_BYTES;
+        while ((end - offset) / blockBytes * nodes > LOCATIONS_MAX) {
+            blockBytes *= 2;
+        }
+        for (long start = offset / blockBytes * blockBytes; start < end; start += blockBytes) {
+            blocks.add(new Block(start, Math.min(blockBytes, size - start)));
         }
         return blocks;
     }

@@ -417,6 +417,36 @@ final class WebHdfsTest {
         assertThat(thrown(hdfs("GET", "/", "op=GETFILEBLOCKLOCATIONS"))).isEqualTo("404 FileNotFoundException");
     }
 
+    @Test
+    void theBlocksOfAHugeFile_areFew_andCoverWhatIsAskedFor() {
+        long size = (2L << 40) + 1;
+        metroon.service.raiseLevel();
+        create("/f", "", "");
+        metroon.sendJson("PATCH", "/v1/fs/f", "{\"size\":" + size + "}");
+
+        Answer located = hdfs("GET", "/f", "op=GET_BLOCK_LOCATIONS");
+        assertThat(located.bytes().length).isLessThan(1 << 20);
+        assertThat(located.json().findValues("numBytes").stream()
+                        .mapToLong(JsonNode::asLong)
+                        .sum())
+                .isEqualTo(size);
+
+        size = (1L << 53) - 1;
+        metroon.sendJson("PATCH", "/v1/fs/f", "{\"size\":" + size + "}");
+        Answer all = hdfs("GET", "/f", "op=GETFILEBLOCKLOCATIONS&offset=7");
+        assertThat(all.bytes().length).isLessThan(1 << 20);
+        long end = 0;
+        for (JsonNode block : all.json().at("/BlockLocations/BlockLocation")) {
+            assertThat(block.path("offset").asLong()).isEqualTo(end);
+            end += block.path("length").asLong();
+        }
+        assertThat(end).isEqualTo(size);
+        assertThat(hdfs("GET", "/f", "op=GETFILEBLOCKLOCATIONS&length=2&offset=" + ((1L << 50) - 1))
+                        .json()
+                        .findValuesAsText("length"))
+                .containsExactly("134217728", "134217728");
+    }
+
     /** Hadoop's client encodes only ASCII characters. */
     @Test
     void unencodedNames_areAccepted_andRedirectedToAValidUrl() {
