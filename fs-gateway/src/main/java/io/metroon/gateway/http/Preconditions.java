@@ -133,6 +133,11 @@ public record Preconditions(
         return new Condition(List.of(new Tag(stat.inode(), stat.contentVersion(), true)), null);
     }
 
+    /** True as long as the path leads to the same entry, however that changes. Needs {@code Feature.INODE_CONDITIONS}. */
+    public static Condition sameEntry(Stat stat) {
+        return new Condition(List.of(new Tag(stat.inode(), Tag.ANY_VERSION, false)), null);
+    }
+
     /** Evaluates the preconditions of a read, in the order of RFC 9110, 13.2.2. */
     public Outcome evaluate(Stat stat) {
         long modified = HttpDate.seconds(modifiedNanos(stat));

@@ -6,14 +6,17 @@ import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Preconditions;
+import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
@@ -40,7 +43,10 @@ final class ExtendOperations {
         return request.call()
                 .query(new Query.GetStat(request.path(), true, false))
                 .map(answer -> {
-                    OpenOperation.requireFile(request, HdfsResponses.stat(answer), answer.revision());
+                    // A retry must reach its first answer, whatever has become of the file.
+                    if (!isKeyed(request.call())) {
+                        OpenOperation.requireFile(request, HdfsResponses.stat(answer), answer.revision());
+                    }
                     return HdfsResponses.redirect(request).at(answer.revision());
                 });
     }
@@ -48,17 +54,41 @@ final class ExtendOperations {
     private static Future<Response> appendBytes(HdfsRequest request) {
         ReadStream<Buffer> bytes = request.call().bytes();
         return OpenOperation.read(request)
-                .compose(old -> request.call().writesInPlace()
-                        ? appendInPlace(request, old.stat().size(), bytes)
-                        : replace(request, old, old.stat().size(), bytes))
+                .compose(
+                        old -> request.call().writesInPlace()
+                                ? appendInPlace(request, old.stat(), bytes)
+                                : replace(request, old, old.stat().size(), bytes),
+                        // The file may have been moved after a first attempt, whose answer only the log knows.
+                        failure -> isKeyed(request.call()) && isMissing(failure)
+                                ? appendInPlace(request, Preconditions.NEVER, 0, bytes)
+                                : Future.failedFuture(failure))
                 .map(answer -> HdfsResponses.empty().at(answer));
     }
 
-    private static Future<RevisionedReply> appendInPlace(HdfsRequest request, long size, ReadStream<Buffer> bytes) {
+    private static boolean isMissing(Throwable failure) {
+        return failure instanceof ProblemException refused
+                && refused.problem().code().equals(ErrorCode.ENOENT.name());
+    }
+
+    /** Another file may take the name during the upload, as when a log is rotated. */
+    private static Future<RevisionedReply> appendInPlace(HdfsRequest request, Stat file, ReadStream<Buffer> bytes) {
+        Condition same = request.call().has(Feature.INODE_CONDITIONS) ? Preconditions.sameEntry(file) : Condition.NONE;
+        return appendInPlace(request, same, file.size(), bytes);
+    }
+
+    private static Future<RevisionedReply> appendInPlace(
+            HdfsRequest request, Condition same, long size, ReadStream<Buffer> bytes) {
         Exchange call = request.call();
         ContentWrite.Place end = new ContentWrite.Place(Command.Write.APPEND, false, size);
-        return call.write(call.contentWrite(request.path(), Condition.NONE).at(end), bytes)
-                .compose(ExtendOperations::found);
+        return call.write(call.contentWrite(request.path(), same).at(end), bytes)
+                .compose(answer -> {
+                    // The refusal of a precondition in a header has no path.
+                    if (isOfChange(answer) && ((Refusal) answer.reply()).path() != null) {
+                        String detail = "became another file during the request, which did nothing";
+                        throw HdfsResponses.refused(ErrorCode.ECONDITION, request.path(), detail, answer.revision());
+                    }
+                    return found(answer);
+                });
     }
 
     static Future<Response> truncate(HdfsRequest request) {
@@ -129,9 +159,13 @@ final class ExtendOperations {
                 });
     }
 
+    private static boolean isKeyed(Exchange call) {
+        return call.headers().contains(HeaderNames.IDEMPOTENCY_KEY);
+    }
+
     /** An idempotency key is refused, since the effect of these operations depends on the current content. */
     static void requireNoKey(Exchange call) {
-        if (call.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+        if (isKeyed(call)) {
             throw HttpErrors.invalid(
                     "TRUNCATE and CONCAT don't support Idempotency-Key, nor does APPEND below feature level 11");
         }

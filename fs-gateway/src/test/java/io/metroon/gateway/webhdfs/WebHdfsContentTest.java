@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** APPEND, TRUNCATE and CONCAT, with inline content and chunks. */
 @ExtendWith(VertxExtension.class)
@@ -218,6 +219,66 @@ final class WebHdfsContentTest {
             assertThat(thrown(slow.hear())).isEqualTo("404 FileNotFoundException");
             assertThat(read("/g")).isEqualTo(bytes);
         }
+    }
+
+    private void rename(String from, String to) {
+        assertThat(metroon.send("PUT", "/webhdfs/v1" + from + "?op=RENAME&destination=" + to)
+                        .text())
+                .contains("true");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/f", "/link"})
+    void appendInPlace_followsOtherAppends_butNotIntoANewFileOfTheSameName(String path) {
+        metroon.service.raiseLevel();
+        put("/f", "a".getBytes(UTF_8));
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=f");
+        try (RawConnection slow = metroon.connect()) {
+            slow.say(SLOW_APPEND.replace("/f?", path + "?"));
+            assertThat(slow.hear().status()).isEqualTo(100);
+            append("/f", "b".getBytes(UTF_8));
+            slow.say("0123456789");
+            assertThat(slow.hear().status()).isEqualTo(200);
+
+            slow.say(SLOW_APPEND.replace("/f?", path + "?"));
+            assertThat(slow.hear().status()).isEqualTo(100);
+            rename("/f", "/f.1");
+            put("/f", new byte[0]);
+            slow.say("0123456789");
+
+            assertThat(thrown(slow.hear())).isEqualTo("403 AlreadyBeingCreatedException");
+            assertThat(read("/f")).isEmpty();
+            assertThat(read("/f.1")).asString(UTF_8).isEqualTo("ab0123456789");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, INLINE_MAX + 1})
+    void theRetryOfAnAppend_getsItsFirstAnswer_alsoAfterTheFileWasMoved(int length) {
+        metroon.service.raiseLevel();
+        put("/f", new byte[0]);
+        byte[] more = bytes(length);
+        String target = "/webhdfs/v1/f?op=APPEND&data=true";
+        assertThat(metroon.sendBytes("POST", target, more, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(200);
+
+        rename("/f", "/f.1");
+        assertThat(metroon.send("POST", "/webhdfs/v1/f?op=APPEND", "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(307);
+        assertThat(metroon.sendBytes("POST", target, more, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(200);
+        assertThat(thrown(metroon.sendBytes("POST", target, more, "Idempotency-Key", "other")))
+                .isEqualTo("404 FileNotFoundException");
+        put("/f", new byte[0]);
+        assertThat(metroon.sendBytes("POST", target, more, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(200);
+
+        assertThat(read("/f")).isEmpty();
+        assertThat(read("/f.1")).isEqualTo(more);
     }
 
     @Test

@@ -24,5 +24,8 @@ public record Condition(
     public record Tag(long inode, long version, boolean content) {
         /** Matches any existing entry. */
         public static final Tag ANY = new Tag(-1, -1, false);
+
+        /** In place of a version: every version of the inode matches. Needs {@link Feature#INODE_CONDITIONS}. */
+        public static final long ANY_VERSION = -1;
     }
 }

@@ -130,7 +130,9 @@ public enum Feature {
     /** A guard can require the state of one entry besides its alternatives about others. */
     JOINT_CONDITIONS(14),
     /** The log says where the archive has begun, so that no leader takes one that has vanished for a new one. */
-    RECORDED_ARCHIVE(14);
+    RECORDED_ARCHIVE(14),
+    /** A condition can name an inode without a version. */
+    INODE_CONDITIONS(14);
 
     private final int level;
 

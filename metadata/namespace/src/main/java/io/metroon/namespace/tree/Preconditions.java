@@ -1,6 +1,7 @@
 package io.metroon.namespace.tree;
 
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
@@ -37,7 +38,8 @@ public final class Preconditions {
 
     public static boolean matches(TreeView tree, Condition.Tag tag, Inode inode) {
         long version = tag.content() ? inode.contentVersion() : inode.version();
-        return tag.version() == version
+        boolean anyVersion = tag.version() == Condition.Tag.ANY_VERSION && tree.has(Feature.INODE_CONDITIONS);
+        return (anyVersion || tag.version() == version)
                 && (inode.alias() != 0
                         ? tag.inode() == inode.alias()
                         : tree.overlay().numberNow(tag.inode()) == inode.number());
