@@ -3,6 +3,7 @@ package io.metroon.gateway.webhdfs;
 import io.metroon.gateway.content.ContentWrite;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
@@ -86,13 +87,21 @@ final class CreateOperation {
     private Future<Response> write() {
         Exchange call = request.call();
         int asked = Objects.requireNonNullElse(request.mode(), FILE_MODE);
-        ContentWrite write = call.contentWrite(path, overwrite ? Condition.NONE : ABSENT);
         ReadStream<Buffer> bytes = call.bytes();
+        // The guard of the exchange can't require that the file is still missing after the upload.
+        Future<Condition> condition = overwrite ? call.condition(path, true, true) : Future.succeededFuture(ABSENT);
+        return condition.compose(stated -> write(call.contentWrite(path, stated), asked, bytes));
+    }
+
+    private Future<Response> write(ContentWrite write, int asked, ReadStream<Buffer> bytes) {
         return stat().compose(
                         found -> isParentMissing(found) ? makeParents().map(found) : Future.succeededFuture(found))
                 .compose(found -> attributes(found, asked))
-                .compose(attributes -> call.write(write.with(attributes), bytes))
+                .compose(attributes -> request.call().write(write.with(attributes), bytes))
                 .map(answer -> {
+                    if (overwrite && answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST) {
+                        throw HttpErrors.preconditionFailed(path + " exists, which the request doesn't expect");
+                    }
                     HdfsResponses.made(answer);
                     Response made = Response.empty(Response.CREATED).with(HttpHeaders.LOCATION, location());
                     return made.at(answer);

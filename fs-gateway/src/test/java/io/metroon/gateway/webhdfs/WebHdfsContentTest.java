@@ -149,6 +149,26 @@ final class WebHdfsContentTest {
     }
 
     @Test
+    void create_ifNoneMatches_keepsAFileThatAppearsDuringTheUpload() {
+        try (RawConnection slow = metroon.connect()) {
+            slow.say("""
+                    PUT /webhdfs/v1/f?op=CREATE&overwrite=true&data=true HTTP/1.1
+                    Host: localhost
+                    If-None-Match: *
+                    Content-Length: 4
+                    Expect: 100-continue
+
+                    """);
+            assertThat(slow.hear().status()).isEqualTo(100);
+            put("/f", "first".getBytes(UTF_8));
+            slow.say("late");
+
+            assertThat(slow.hear().status()).isEqualTo(412);
+            assertThat(read("/f")).asString(UTF_8).isEqualTo("first");
+        }
+    }
+
+    @Test
     void append_growsAnEmptyFileThroughInlineToChunks() {
         byte[] all = {};
         put("/f", all);
