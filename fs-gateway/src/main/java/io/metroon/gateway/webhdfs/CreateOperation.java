@@ -5,6 +5,7 @@ import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
@@ -17,6 +18,7 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -108,13 +110,24 @@ final class CreateOperation {
                 });
     }
 
-    /** A file with an access control list keeps its mode, which is part of the list. */
     private Future<Attributes> attributes(RevisionedReply found, int asked) {
         if (found.reply() instanceof Reply.Stated old) {
-            boolean listed = old.stat().xattrs().containsKey(AclEntries.ACCESS);
-            return Future.succeededFuture(made(listed ? null : asked, request.owner()));
+            return keepsMode(old.stat()).map(keeps -> made(keeps ? null : asked, request.owner()));
         }
         return AclOperations.modeOfNew(request, FILE_MODE).map(mode -> made(mode, request.owner()));
+    }
+
+    /** The mode stays if it is part of an access control list, or if the user may at most write the file. */
+    private Future<Boolean> keepsMode(Stat old) {
+        if (old.xattrs().containsKey(AclEntries.ACCESS)) {
+            return Future.succeededFuture(true);
+        }
+        String user = request.call().user();
+        return user.isEmpty() || user.equals(old.owner())
+                ? Future.succeededFuture(false)
+                : request.call()
+                        .query(new Query.Account(new AccountQuery.Superuser()))
+                        .map(answer -> answer.reply() instanceof Refusal);
     }
 
     /** Attributes of a new entry. */

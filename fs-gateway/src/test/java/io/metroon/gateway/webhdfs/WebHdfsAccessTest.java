@@ -93,6 +93,35 @@ final class WebHdfsAccessTest {
         assertThat(hdfs(ada, "GET", "/", "GETHOMEDIRECTORY").text()).isEqualTo("{\"Path\":\"/user/ada\"}");
     }
 
+    /** Writes the file, and returns its mode. */
+    private String overwrite(String login, String mode) {
+        String target = "/webhdfs/v1/d/f?op=CREATE&overwrite=true&data=true&permission=" + mode;
+        Answer answer = metroon.sendBytes("PUT", target, mode.getBytes(StandardCharsets.UTF_8), "Authorization", login);
+        assertThat(answer.status()).as(answer.text()).isEqualTo(201);
+        assertThat(hdfs(root, "GET", "/d/f", "OPEN&data=true").text()).isEqualTo(mode);
+        return hdfs(root, "GET", "/d/f", "GETFILESTATUS")
+                .json()
+                .at("/FileStatus/permission")
+                .asText();
+    }
+
+    @Test
+    void whoeverMayWriteAFile_overwritesIt_butOnlyItsOwnerAndSuperusersSetItsMode() {
+        overwrite(root, "644");
+        hdfs(root, "PUT", "/d/f", "SETPERMISSION&permission=666");
+        assertThat(overwrite(ada, "640")).isEqualTo("666");
+
+        hdfs(root, "PUT", "/d/f", "SETOWNER&owner=ada");
+        assertThat(overwrite(ada, "640")).isEqualTo("640");
+        assertThat(overwrite(root, "600")).isEqualTo("600");
+
+        hdfs(root, "PUT", "/d/f", "SETPERMISSION&permission=666");
+        Answer token = metroon.sendJson("POST", "/v1/tokens", "{\"path\":\"/d\"}", "Authorization", root);
+        assertThat(token.status()).as(token.text()).isEqualTo(201);
+        assertThat(overwrite("Bearer " + token.json().path("token").asText(), "600"))
+                .isEqualTo("600");
+    }
+
     @Tag("full")
     @Test
     void anAccessControlList_givesRightsWithinItsMask_andOnlyTheOwnerChangesIt() {
