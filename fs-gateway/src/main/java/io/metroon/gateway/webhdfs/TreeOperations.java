@@ -1,6 +1,7 @@
 package io.metroon.gateway.webhdfs;
 
 import io.metroon.gateway.facade.Exchange;
+import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
@@ -16,7 +17,7 @@ import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 
-/** MKDIRS, CREATESYMLINK and DELETE, each as one log entry. */
+/** MKDIRS, CREATESYMLINK and DELETE, each as one log entry, except for a {@link LargeDelete}. */
 final class TreeOperations {
     /** Default mode of directories. */
     static final int DIRECTORY_MODE = 0755;
@@ -92,9 +93,15 @@ final class TreeOperations {
         boolean freesQuota = recursive
                 && Feature.FREEING_DELETES.isIn(request.call().service().featureLevel());
         Command command = new Command.Delete(request.path(), recursive, false, Condition.NONE, freesQuota);
-        return execute(request.call(), command).map(answer -> {
-            boolean absent = answer.reply() instanceof Refusal refusal
-                    && (refusal.code() == ErrorCode.ENOENT || refusal.code() == ErrorCode.ENOTDIR);
+        // A key stands for one log entry: after a replayed refusal, the parts could be those of a newer tree.
+        // The plugin sends one, and deletes the parts itself, each within its timeout.
+        boolean inParts = recursive && !request.call().headers().contains(HeaderNames.IDEMPOTENCY_KEY);
+        Future<RevisionedReply> deleted = execute(request.call(), command)
+                .compose(answer -> inParts && LargeDelete.isNeeded(answer)
+                        ? new LargeDelete(request.call(), freesQuota, answer).run(request.path())
+                        : Future.succeededFuture(answer));
+        return deleted.map(answer -> {
+            boolean absent = LargeDelete.isGone(answer.reply());
             if (!absent) {
                 HdfsResponses.found(answer);
             }

@@ -15,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -174,6 +176,43 @@ final class WebHdfsAccessTest {
         assertThat(access(ada, "r--&doas=ada")).isEqualTo("granted");
         assertThat(access(ada, "---&doas=root")).isEqualTo("AccessControlException");
         assertThat(access(ada, "---&doas=a:b")).isEqualTo("IllegalArgumentException");
+    }
+
+    /** Makes {@code /d/e} with more entries than one delete checks, beside a small directory and a link to {@code /kept}. */
+    private void largeTree() {
+        hdfs(root, "PUT", "/", "SETPERMISSION&permission=777");
+        for (String directory : List.of("/kept/below", "/d/a/b", "/d/e")) {
+            hdfs(ada, "PUT", directory, "MKDIRS");
+        }
+        hdfs(ada, "PUT", "/d/b", "CREATESYMLINK&destination=/kept");
+        for (int first = 0; first < 11_000; first += 1_000) {
+            String creates = IntStream.range(first, first + 1_000)
+                    .mapToObj(name -> "{\"op\":\"create\",\"path\":\"/d/e/" + name + "\"}")
+                    .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+            assertThat(metroon.sendJson("POST", "/v1/batch", creates, "Authorization", ada)
+                            .status())
+                    .isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aLargeTree_isDeletedInParts_asFarAsTheUserMay() {
+        largeTree();
+        // The plugin relies on this refusal to delete the parts itself.
+        String target = "/webhdfs/v1/d?op=DELETE&recursive=true";
+        assertThat(metroon.send("DELETE", target, "Authorization", ada, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(413);
+        hdfs(root, "PUT", "/d/z/closed", "MKDIRS");
+
+        assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").status()).isEqualTo(403);
+        assertThat(hdfs(ada, "GET", "/d/z/closed", "GETFILESTATUS").status()).isEqualTo(200);
+
+        hdfs(root, "DELETE", "/d", "DELETE&recursive=true");
+        largeTree();
+        assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).isEqualTo("{\"boolean\":true}");
+        assertThat(hdfs(ada, "GET", "/d", "GETFILESTATUS").status()).isEqualTo(404);
+        assertThat(hdfs(ada, "GET", "/kept/below", "GETFILESTATUS").status()).isEqualTo(200);
     }
 
     @Test
