@@ -196,6 +196,18 @@ final class WebHdfsAccessTest {
     }
 
     @Test
+    void aLargeTreeWithALock_losesNothing() {
+        largeTree();
+        assertThat(metroon.sendJson("POST", "/v1/locks/d/e/9999", "{}", "Authorization", root)
+                        .status())
+                .isBetween(200, 201);
+
+        assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).contains("locked");
+
+        assertThat(hdfs(ada, "GET", "/d/e/0", "GETFILESTATUS").status()).isEqualTo(200);
+    }
+
+    @Test
     void aLargeTree_isDeletedInParts_asFarAsTheUserMay() {
         largeTree();
         // The plugin relies on this refusal to delete the parts itself.

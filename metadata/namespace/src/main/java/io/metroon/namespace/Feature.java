@@ -132,7 +132,9 @@ public enum Feature {
     /** The log says where the archive has begun, so that no leader takes one that has vanished for a new one. */
     RECORDED_ARCHIVE(14),
     /** A condition can name an inode without a version. */
-    INODE_CONDITIONS(14);
+    INODE_CONDITIONS(14),
+    /** A tree that is too large for one delete is refused for its locks first. */
+    LOCKED_LARGE_TREES(14);
 
     private final int level;
 

@@ -2,11 +2,13 @@ package io.metroon.namespace.operation;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.lock.LockRules;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.snapshot.CopyOnWrite;
 import io.metroon.namespace.trash.TrashHandler;
 import io.metroon.namespace.tree.Checks;
@@ -54,13 +56,25 @@ public record DeleteHandler(
 
         snapshots.requireNoneIn(delete.path(), inode);
         if (inode.isDirectory() && delete.recursive()) {
-            SubtreeCheck.requireDeletable(tree, delete.path(), inode);
+            requireDeletable(delete.path(), place, inode);
         } else if (inode.isDirectory()) {
             requireEmpty(tree, delete.path(), inode.number());
         }
         locks.requireRemovable(place, inode);
         locks.drop(inode);
         return inode;
+    }
+
+    /** After E2BIG callers delete the tree in parts, which a lock would stop only when some are gone. */
+    private void requireDeletable(FilePath path, LookupResult place, Inode directory) {
+        try {
+            SubtreeCheck.requireDeletable(tree, path, directory);
+        } catch (RefusedException refused) {
+            if (refused.code() == ErrorCode.E2BIG && tree.has(Feature.LOCKED_LARGE_TREES)) {
+                locks.requireRemovable(place, directory);
+            }
+            throw refused;
+        }
     }
 
     private Reply remove(Command.Delete delete, boolean pastTheTrash) {
