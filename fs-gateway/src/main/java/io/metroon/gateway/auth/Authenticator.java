@@ -273,7 +273,7 @@ public final class Authenticator {
             throw HttpErrors.tooManyWrongTokens();
         }
         if (!doubtedTokens.tryAcquire()) {
-            throw HttpErrors.tooManyFailures();
+            throw HttpErrors.uncheckedToken();
         }
         return Future.succeededFuture()
                 .compose(permitted -> stored(login, LINEARIZABLE, context))

@@ -226,6 +226,13 @@ public final class HttpErrors {
                 new Header("WWW-Authenticate", "Bearer realm=\"Metroon\", error=\"invalid_token\"")));
     }
 
+    /** A token that this node doesn't know yet and can't check now, from an address with too many wrong ones. */
+    public static ProblemException uncheckedToken() {
+        String detail = "too many wrong tokens are being checked; try again in a second";
+        return new ProblemException(new Problem(
+                429, "EAGAIN", detail, null, Retry.LATER, List.of(new Header(HttpHeaders.RETRY_AFTER, "1"))));
+    }
+
     private static ProblemException tooManyFailures(List<Header> headers) {
         return new ProblemException(new Problem(
                 429,
