@@ -298,9 +298,9 @@ class GatewayCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cat /f", "get /f -", "ls /"})
+    @ValueSource(strings = {"cat /f /f /f", "get /f -", "ls /"})
     void outputThatCannotBeWritten_failsTheCommand(String command) throws Exception {
-        write("/f", "content");
+        write("/f", "x".repeat(60_000));
 
         Process full = builder(environment(), command.split(" ", -1))
                 .redirectOutput(new File("/dev/full"))
@@ -311,9 +311,9 @@ class GatewayCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"watch --after 0 /", "cat /f"})
+    @ValueSource(strings = {"watch --after 0 /", "cat /f /f /f"})
     void aCommandWhoseReaderHasLeft_endsQuietly(String command) throws Exception {
-        write("/f", "content");
+        write("/f", "x".repeat(60_000));
         Process unread = process(environment(), command.split(" ", -1));
         try {
             unread.getInputStream().close();

@@ -80,12 +80,12 @@ final class LocalFile {
         // The owner of the directory could have put a symlink in its place.
         PosixFileAttributeView made =
                 Files.getFileAttributeView(to, PosixFileAttributeView.class, LinkOption.NOFOLLOW_LINKS);
-        made.setPermissions(old.permissions());
         try {
             made.setGroup(old.group());
             made.setOwner(old.owner());
         } catch (FileSystemException notAllowed) {
             // Only root can give a file away.
         }
+        made.setPermissions(old.permissions());
     }
 }

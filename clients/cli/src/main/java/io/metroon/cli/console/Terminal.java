@@ -73,6 +73,7 @@ public record Terminal(
             @Override
             public void write(byte[] bytes, int offset, int length) throws IOException {
                 out.write(bytes, offset, length);
+                out.flush();
                 Optional<IOException> failure = outFailure();
                 if (failure.isPresent()) {
                     throw failure.get();
