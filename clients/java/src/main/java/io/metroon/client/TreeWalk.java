@@ -158,7 +158,8 @@ public final class TreeWalk implements Iterator<Stat> {
             try {
                 return page.await();
             } catch (RefusedException refused) {
-                if (emptyIfDeleted && unlisted != null) {
+                // After an expired cursor, the iterator lists again.
+                if (emptyIfDeleted && unlisted != null && !refused.is(ErrorCode.ESTALE)) {
                     unlisted.accept(directory.path(), refused);
                 } else if (!emptyIfDeleted || !(refused.isNotFound() || refused.is(ErrorCode.ENOTDIR))) {
                     throw refused;

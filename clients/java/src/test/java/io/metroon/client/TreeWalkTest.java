@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.client.loopback.LoopbackCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AutoClose;
@@ -47,6 +48,21 @@ class TreeWalkTest {
         fs.delete(MetroonPath.of("/a"), true);
 
         assertThat(walk).toIterable().map(stat -> stat.path().toString()).containsExactly("/a/b", "/z");
+    }
+
+    @Test
+    void aSubdirectoryWhoseCursorExpires_isListedToItsEnd_andNotReported() {
+        fs.createDirectories("/a/0");
+        fs.batch(IntStream.range(1_000, 2_000)
+                .mapToObj(i -> Operation.Create.file("/a/" + i))
+                .toList());
+        cluster.tree().expireCursor();
+        List<MetroonPath> unlisted = new ArrayList<>();
+        TreeWalk walk = new TreeWalk(client, fs.stat("/"));
+        walk.onUnlisted((directory, refused) -> unlisted.add(directory));
+
+        assertThat(walk).toIterable().hasSize(1_002);
+        assertThat(unlisted).isEmpty();
     }
 
     @Test

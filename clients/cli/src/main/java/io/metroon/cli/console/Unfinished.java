@@ -86,8 +86,8 @@ public final class Unfinished implements AutoCloseable {
     }
 
     /**
-     * Creates a file, or replaces one and keeps its permissions, and its owner and group if that is allowed. Anything else, such as a pipe or {@code /dev/null}, is
-     * written to directly.
+     * Creates a file, or replaces one and keeps its permissions, and its owner and group if that is allowed. Anything else, such as a
+     * pipe or {@code /dev/null}, is written to directly.
      *
      * @param secret whether only the owner may read the file, whatever the umask or the permissions of the replaced
      *     file

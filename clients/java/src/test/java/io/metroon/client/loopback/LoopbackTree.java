@@ -28,6 +28,7 @@ public final class LoopbackTree {
     private final Set<String> denied = new HashSet<>();
     private final Map<String, String> loops = new HashMap<>();
     private final Set<MetroonPath> deletedWhenListed = new HashSet<>();
+    private boolean cursorExpires;
     private long inodes = 1;
     private long revision;
 
@@ -56,6 +57,11 @@ public final class LoopbackTree {
     /** Deletes an entry right after the next listing that shows it, as another client might. */
     public synchronized void deleteWhenListed(String path) {
         deletedWhenListed.add(MetroonPath.of(path));
+    }
+
+    /** Refuses the next cursor, as a node does after ten minutes. */
+    public synchronized void expireCursor() {
+        cursorExpires = true;
     }
 
     /** Damages the tree: under {@code name} a directory contains itself. */
@@ -254,6 +260,10 @@ public final class LoopbackTree {
     ObjectNode list(MetroonPath path, int limit, int from) {
         MetroonPath directory = withoutLoops(path);
         stat(directory);
+        if (from > 0 && cursorExpires) {
+            cursorExpires = false;
+            throw new Problem(410, "ESTALE", path.toString());
+        }
         List<MetroonPath> children = below(directory).keySet().stream()
                 .map(MetroonPath::ofEncoded)
                 .filter(child -> child.parent().equals(directory) && !child.isRoot())
