@@ -1,21 +1,28 @@
 package io.metroon.cli.console;
 
 import java.io.BufferedOutputStream;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.ByteBuffer;
-import java.nio.channels.Pipe;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Buffered text output that keeps its first failure, of which a {@link PrintStream} tells no cause. Nothing is written after it. */
+/** Buffered standard output that keeps its first failure, of which a {@link PrintStream} tells no cause. It drops all later output. */
 final class StandardOutput extends PrintStream {
+    private static final int TYPE_BITS = 0170000;
+    private static final int PIPE = 0010000;
+    private static final int SOCKET = 0140000;
+
     private final Watched watched;
 
-    StandardOutput(OutputStream to) {
-        this(new Watched(to));
+    StandardOutput() {
+        this(new Watched());
     }
 
     private StandardOutput(Watched watched) {
@@ -28,27 +35,15 @@ final class StandardOutput extends PrintStream {
         return Optional.ofNullable(watched.failure);
     }
 
-    /** Java has no code for that, and the system's message is translated. So it breaks a pipe of its own, and compares. */
-    static boolean isBrokenPipe(IOException failure) {
-        try {
-            Pipe pipe = Pipe.open();
-            pipe.source().close();
-            try (Pipe.SinkChannel sink = pipe.sink()) {
-                int unused = sink.write(ByteBuffer.allocate(1));
-            }
-            return false;
-        } catch (IOException broken) {
-            return String.valueOf(failure.getMessage()).endsWith(": " + broken.getMessage());
-        }
+    /** Whether that was because nobody reads them. */
+    boolean hasReaderLeft() {
+        return watched.readerLeft;
     }
 
     private static final class Watched extends OutputStream {
-        private final OutputStream to;
+        private final FileOutputStream to = new FileOutputStream(FileDescriptor.out);
         private volatile @Nullable IOException failure;
-
-        Watched(OutputStream to) {
-            this.to = to;
-        }
+        private volatile boolean readerLeft;
 
         @Override
         public void write(int octet) {
@@ -62,7 +57,27 @@ final class StandardOutput extends PrintStream {
                     to.write(bytes, offset, length);
                 }
             } catch (IOException failed) {
+                readerLeft = isPipe() && isBroken();
                 failure = new IOException("standard output: " + failed.getMessage(), failed);
+            }
+        }
+
+        private static boolean isPipe() {
+            try {
+                int type = (int) Files.getAttribute(Path.of("/dev/stdout"), "unix:mode") & TYPE_BITS;
+                return type == PIPE || type == SOCKET;
+            } catch (IOException unknown) {
+                return false;
+            }
+        }
+
+        /** A pipe that doesn't block also fails when it is only full. Java has no code for either, but a channel throws only if it is broken. */
+        private boolean isBroken() {
+            try {
+                int unused = to.getChannel().write(ByteBuffer.wrap(new byte[] {'\n'}));
+                return false;
+            } catch (IOException broken) {
+                return true;
             }
         }
     }

@@ -39,7 +39,7 @@ public record Terminal(
     public static Terminal ofProcess() {
         return new Terminal(
                 System.in,
-                new StandardOutput(new FileOutputStream(FileDescriptor.out)),
+                new StandardOutput(),
                 new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8),
                 isScreen(1),
                 isScreen(2),
@@ -59,7 +59,7 @@ public record Terminal(
 
     /** Whether the reader of standard output has all that it wants, as {@code head} has after some lines. */
     public boolean hasReaderLeft() {
-        return outFailure().filter(StandardOutput::isBrokenPipe).isPresent();
+        return out instanceof StandardOutput own && own.hasReaderLeft();
     }
 
     /** Standard output for content. Unlike {@link #out} it throws, so that a transfer ends with the first loss. */
