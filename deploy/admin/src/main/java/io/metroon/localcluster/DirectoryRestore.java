@@ -49,6 +49,7 @@ public final class DirectoryRestore {
     private static final long BATCH_BYTES_MAX = 512 << 10;
     private static final int OTHERS_READ = 0004;
     private static final String PROPERTY_PREFIX = HiddenAttributes.PREFIX + "dav.";
+    private static final String UPLOAD_MARK = HiddenAttributes.PREFIX + "s3.upload";
 
     private final ArchivedState state;
     private final StateReader past;
@@ -65,6 +66,7 @@ public final class DirectoryRestore {
     private long properties;
     private long objects;
     private long withheld;
+    private long uploads;
 
     /**
      * What was copied.
@@ -73,8 +75,9 @@ public final class DirectoryRestore {
      * @param propertiesLeftOut WebDAV properties, which the client can't set
      * @param objectsLeftOut entries with headers, tags or settings of S3, which it can't set either
      * @param closed entries that were withheld from the public, and that other users can't read in the copy
+     * @param uploadsLeftOut unfinished uploads of S3
      */
-    public record Copied(long entries, long propertiesLeftOut, long objectsLeftOut, long closed) {}
+    public record Copied(long entries, long propertiesLeftOut, long objectsLeftOut, long closed, long uploadsLeftOut) {}
 
     /** Only a superuser's client can give entries their former owners. */
     public DirectoryRestore(ArchivedState state, BlockingMetroonClient cluster) {
@@ -111,7 +114,7 @@ public final class DirectoryRestore {
             throw LocalClusterException.refused(
                     e.code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
         }
-        return new Copied(entries, properties, objects, withheld);
+        return new Copied(entries, properties, objects, withheld, uploads);
     }
 
     /** Only the directory of an upload has no versions. In any other, each step of the copy would leave one, perhaps locked. */
@@ -175,12 +178,27 @@ public final class DirectoryRestore {
         send();
     }
 
-    private void forEachEntry(FilePath directory, Consumer<Reply.Entry> action) {
+    /** Passes over the unfinished uploads of S3, and returns their number. */
+    private long forEachEntry(FilePath directory, Consumer<Reply.Entry> action) {
+        long passed = 0;
         List<Reply.Entry> page = past.entries(directory, null);
         while (!page.isEmpty()) {
-            page.forEach(action);
+            for (Reply.Entry entry : page) {
+                if (isUpload(entry)) {
+                    passed++;
+                } else {
+                    action.accept(entry);
+                }
+            }
             page = past.entries(directory, page.get(page.size() - 1).name());
         }
+        return passed;
+    }
+
+    /** No client can set the mark, without which a copy could not be completed or aborted, and would never expire. */
+    private static boolean isUpload(Reply.Entry entry) {
+        return entry.stat().xattrs().containsKey(UPLOAD_MARK)
+                && entry.name().toString().startsWith(ObjectKey.UPLOAD_PREFIX);
     }
 
     private void copy(FilePath from, Stat stat, MetroonPath to) {
@@ -193,12 +211,13 @@ public final class DirectoryRestore {
         }
         if (stat.type() == EntryType.DIRECTORY) {
             add(Operation.Create.directory(to), 0);
-            forEachEntry(
+            long passed = forEachEntry(
                     from,
                     entry -> copy(
                             from.child(entry.name()),
                             entry.stat(),
                             to.resolve(Octets.of(entry.name().toBytes()))));
+            uploads += passed;
         } else if (stat.type() == EntryType.SYMLINK) {
             add(Operation.Create.symlink(to, Octets.of(Objects.requireNonNull(stat.target()))), stat.size());
         } else if (stat.type().isSpecial()) {

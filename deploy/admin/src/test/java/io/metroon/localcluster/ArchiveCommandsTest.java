@@ -242,6 +242,44 @@ class ArchiveCommandsTest {
         }
     }
 
+    /** Where versions are kept, the larger copy arrives in parts. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 5_100})
+    void unfinishedUploads_areLeftOut_unlessTheyWereRenamed(int more) throws Exception {
+        int port = Ports.freeBlock(1);
+        startArchiving(false, config -> config.withS3(new S3ServerSettings(port, null, null, null)));
+        try (BlockingMetroonClient fs = client();
+                S3Client s3 = s3("http://127.0.0.1:" + port)) {
+            s3.createBucket(request -> request.bucket("site"));
+            for (String key : List.of("one", "other")) {
+                String id = s3.createMultipartUpload(
+                                request -> request.bucket("site").key(key))
+                        .uploadId();
+                s3.uploadPart(
+                        request -> request.bucket("site").key(key).uploadId(id).partNumber(1),
+                        RequestBody.fromString("part"));
+            }
+            fs.rename(fs.list("/site").entries().get(0).stat().path().toString(), "/site/rescued");
+            fs.createDirectory("/site/.s3-upload-notes");
+            fs.createDirectory("/site/many");
+            for (int first = 0; first < more; first += 100) {
+                fs.batch(IntStream.range(first, first + 100)
+                        .mapToObj(i -> Operation.Create.file("/site/many/" + i))
+                        .toList());
+            }
+            fs.versions().set(fs.createDirectory("/kept").path(), Versions.Settings.of(Versions.State.ENABLED));
+
+            String printed = run("restore", archived(fs), "--path", "/site", "--to", "/kept/site");
+
+            assertThat(fs.list("/kept/site").entries())
+                    .extracting(entry -> entry.name().toString())
+                    .containsExactly(".s3-upload-notes", "many", "rescued");
+            assertThat(printed)
+                    .startsWith("0 ")
+                    .contains(", " + (5 + more) + " entries", "Left out: 1 unfinished upload of S3;");
+        }
+    }
+
     @Test
     void anArchiveThatVanishesDuringARestart_isAnAlarm() throws Exception {
         String first = startArchiving(false, config -> config);

@@ -204,6 +204,11 @@ public final class RestoreCommand extends LocalCommand {
                 lines.add("Left out: S3's metadata of " + entries(copied.objectsLeftOut())
                         + "; a restore with --data has it");
             }
+            if (copied.uploadsLeftOut() > 0) {
+                lines.add("Left out: " + copied.uploadsLeftOut() + " unfinished "
+                        + (copied.uploadsLeftOut() == 1 ? "upload" : "uploads")
+                        + " of S3; a restore with --data has all uploads");
+            }
             if (copied.closed() > 0) {
                 lines.add("Closed to other users: " + entries(copied.closed())
                         + " that S3 withheld from the public; chmod o+r opens them");
