@@ -93,12 +93,9 @@ final class TreeOperations {
         boolean freesQuota = recursive
                 && Feature.FREEING_DELETES.isIn(request.call().service().featureLevel());
         Command command = new Command.Delete(request.path(), recursive, false, Condition.NONE, freesQuota);
-        // A key stands for one log entry: after a replayed refusal, the parts could be those of a newer tree.
-        // The plugin sends one, and deletes the parts itself, each within its timeout.
-        boolean inParts = recursive && !request.call().headers().contains(HeaderNames.IDEMPOTENCY_KEY);
         Future<RevisionedReply> deleted = execute(request.call(), command)
-                .compose(answer -> inParts && LargeDelete.isNeeded(answer)
-                        ? new LargeDelete(request.call(), freesQuota, answer).run(request.path())
+                .compose(answer -> recursive && LargeDelete.isNeeded(answer)
+                        ? deleteInParts(request, freesQuota, answer)
                         : Future.succeededFuture(answer));
         return deleted.map(answer -> {
             boolean absent = LargeDelete.isGone(answer.reply());
@@ -107,6 +104,23 @@ final class TreeOperations {
             }
             return HdfsResponses.bool(!absent).at(answer);
         });
+    }
+
+    /**
+     * Not with an idempotency key. That has stored the refusal, for minutes only and without the tree's inode, so a retry could delete a
+     * newer tree. The plugin sends one, and after the 413 deletes the parts itself, each within its timeout.
+     */
+    private static Future<RevisionedReply> deleteInParts(
+            HdfsRequest request, boolean freesQuota, RevisionedReply tooLarge) {
+        if (request.call().headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+            throw HdfsResponses.refused(
+                    ErrorCode.E2BIG,
+                    request.path(),
+                    "has too many entries to delete in one step, which is all that a key covers: send the request"
+                            + " without the Idempotency-Key, delete parts of the tree first, or ask as a superuser",
+                    tooLarge.revision());
+        }
+        return new LargeDelete(request.call(), freesQuota, tooLarge).run(request.path());
     }
 
     private static Future<Response> deleteRoot(HdfsRequest request) {

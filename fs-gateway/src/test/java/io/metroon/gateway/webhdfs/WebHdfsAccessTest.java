@@ -210,11 +210,6 @@ final class WebHdfsAccessTest {
     @Test
     void aLargeTree_isDeletedInParts_asFarAsTheUserMay() {
         largeTree();
-        // The plugin relies on this refusal to delete the parts itself.
-        String target = "/webhdfs/v1/d?op=DELETE&recursive=true";
-        assertThat(metroon.send("DELETE", target, "Authorization", ada, "Idempotency-Key", "k")
-                        .status())
-                .isEqualTo(413);
         hdfs(root, "PUT", "/d/z/closed", "MKDIRS");
 
         assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").status()).isEqualTo(403);
@@ -225,6 +220,25 @@ final class WebHdfsAccessTest {
         assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).isEqualTo("{\"boolean\":true}");
         assertThat(hdfs(ada, "GET", "/d", "GETFILESTATUS").status()).isEqualTo(404);
         assertThat(hdfs(ada, "GET", "/kept/below", "GETFILESTATUS").status()).isEqualTo(200);
+    }
+
+    /** The plugin relies on the 413 to delete the parts itself. */
+    @Test
+    void aLargeTree_isRefusedWithAKey_whichTheRefusalNames_andARetrySparesANewTree() {
+        largeTree();
+        String target = "/webhdfs/v1/d?op=DELETE&recursive=true";
+        String[] keyed = {"Authorization", ada, "Idempotency-Key", "k"};
+
+        Answer first = metroon.send("DELETE", target, keyed);
+
+        assertThat(first.status()).isEqualTo(413);
+        assertThat(first.text()).contains("without the Idempotency-Key");
+        assertThat(hdfs(ada, "GET", "/d/a/b", "GETFILESTATUS").status()).isEqualTo(200);
+
+        hdfs(root, "DELETE", "/d", "DELETE&recursive=true");
+        hdfs(ada, "PUT", "/d/new", "MKDIRS");
+        assertThat(metroon.send("DELETE", target, keyed).text()).isEqualTo(first.text());
+        assertThat(hdfs(ada, "GET", "/d/new", "GETFILESTATUS").status()).isEqualTo(200);
     }
 
     @Test
