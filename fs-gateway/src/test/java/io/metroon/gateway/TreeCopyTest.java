@@ -15,6 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Requests that walk a tree tell what they have left out. */
@@ -192,6 +193,47 @@ final class TreeCopyTest {
         for (int attempt = 0; attempt < 2; attempt++) {
             assertThat(metroon.send("COPY", "/dav/link", headers).status()).isEqualTo(403);
         }
+    }
+
+    private void link(String target) {
+        metroon.send("DELETE", "/v1/fs/link");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=" + target);
+    }
+
+    private Answer keyedCopyThroughLink(String condition) {
+        return metroon.send("COPY", "/dav/d", "Destination", "/dav/link/c", "Idempotency-Key", "k", "If", condition);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"d, other, (Not <urn:x>), 403", "other, d, (<urn:x>), 412"})
+    void aRetryOfARefusal_getsIt_whereverItsDestinationNowLeads(
+            String before, String after, String condition, int status) {
+        metroon.send("MKCOL", "/dav/other");
+        link(before);
+        Answer first = keyedCopyThroughLink(condition);
+        assertThat(first.status()).isEqualTo(status);
+        link(after);
+
+        Answer again = keyedCopyThroughLink(condition);
+
+        assertThat(again.status()).isEqualTo(status);
+        assertThat(again.header("metroon-revision")).isNotNull().isEqualTo(first.header("metroon-revision"));
+        assertThat(metroon.send("HEAD", "/dav/link/c").status()).isEqualTo(404);
+    }
+
+    @Test
+    void aRetryOfARefusal_getsIt_alsoIfItsSourceCanNowBeListed() {
+        String[] headers = {"Destination", "/dav/c", "Idempotency-Key", "k", "Authorization", userWith("0744", "/d")};
+        for (int attempt = 0; attempt < 2; attempt++) {
+            Answer refused = metroon.send("COPY", "/dav/d", headers);
+            assertThat(refused.status()).isEqualTo(403);
+            assertThat(refused.text()).contains("EACCES");
+        }
+        metroon.sendJson("PATCH", "/v1/fs/d", "{\"mode\":\"0777\"}", "Authorization", basic("root"));
+
+        assertThat(metroon.send("COPY", "/dav/d", headers).status()).isEqualTo(403);
+        headers[3] = "new";
+        assertThat(metroon.send("COPY", "/dav/d", headers).status()).isEqualTo(201);
     }
 
     @Test

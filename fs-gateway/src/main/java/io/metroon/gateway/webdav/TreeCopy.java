@@ -101,13 +101,20 @@ final class TreeCopy {
         });
     }
 
-    /** An earlier attempt may have taken effect. A command whose guard is false asks the log for that, and changes nothing. */
+    /**
+     * An earlier attempt may have had another answer, and a later one must get this one. So the key goes to the log with a guard
+     * within a transaction, which every feature level refuses with EINVAL: a 403, like each refusal by the check.
+     */
     private Future<RevisionedReply> firstAnswerOr(RevisionedReply refused, Command copy) {
         if (!call.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
             return Future.succeededFuture(refused);
         }
-        return call.execute(copy, Buffer.buffer(), Preconditions.guard(from, Preconditions.NEVER))
-                .map(answer -> answer.reply() instanceof Refusal refusal && refusal.precondition() ? refused : answer);
+        Command invalid = new Command.Transaction(
+                List.of(Preconditions.guard(from, Preconditions.NEVER).around(copy)));
+        return call.execute(invalid, Buffer.buffer())
+                .map(answer -> answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EINVAL
+                        ? new RevisionedReply(answer.revision(), refused.reply(), answer.replayed())
+                        : answer);
     }
 
     /** Leaves the reply to the copy of those to a transaction. */
