@@ -128,13 +128,37 @@ final class TreeCopyTest {
         assertThat(metroon.send("HEAD", "/dav/d/c/c").status()).isEqualTo(404);
     }
 
+    @Test
+    void aDirectoryThatTakesThePlaceOfTheSource_isAFailure() {
+        metroon.send("MKCOL", "/dav/other");
+        metroon.send("MKCOL", "/dav/other/sub");
+        metroon.service.precede(2, new Command.Transaction(List.of(rename("/d", "/old"), rename("/other", "/d"))));
+
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c");
+
+        assertThat(copy.status()).isEqualTo(207);
+        assertThat(copy.text()).containsOnlyOnce("<D:href>").contains("/dav/c<");
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 3})
-    void entriesThatAreDeletedMeanwhile_areNoFailure(int step) {
-        metroon.service.precede(step, new Command.Delete(FilePath.parse("/d/sub"), true, false, Condition.NONE));
+    void aSubdirectoryThatIsRenamedMeanwhile_isOneFailure(int step) {
+        metroon.send("PUT", "/dav/d/sub/g");
+        metroon.service.precede(step, rename("/d/sub", "/d/other"));
+
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c");
+
+        assertThat(copy.status()).isEqualTo(207);
+        assertThat(copy.text()).containsOnlyOnce("<D:href>").contains("/dav/c/sub<");
+    }
+
+    @Test
+    void aFileThatIsDeletedMeanwhile_isNoFailure() {
+        metroon.service.precede(3, new Command.Delete(FilePath.parse("/d/sub/f"), false, false, Condition.NONE));
 
         assertThat(metroon.send("COPY", "/dav/d", "Destination", "/dav/c").status())
                 .isEqualTo(201);
+        assertThat(metroon.send("HEAD", "/dav/c/sub/f").status()).isEqualTo(404);
     }
 
     // ---- retries ----

@@ -69,14 +69,14 @@ public final class TreeWalk {
         levels.push(new Level(directory));
     }
 
-    /** Goes on after a directory that can't be listed to its end, if {@code skips} says so. */
+    /** Goes on after a directory that can't be listed to its end, if {@code skips} says so. It is asked about deleted ones too. */
     public TreeWalk skipping(BiPredicate<FilePath, Refusal> skips) {
         this.skips = skips;
         return this;
     }
 
     /** Whether a refusal says only that an entry below the top is gone. If the top itself is, the walk is incomplete. */
-    public boolean isDeleted(Refusal refusal) {
+    private boolean isDeleted(Refusal refusal) {
         FilePath missing = refusal.path();
         int depth = top.names().size();
         return (refusal.code() == ErrorCode.ENOENT || refusal.code() == ErrorCode.ENOTDIR)
@@ -161,7 +161,7 @@ public final class TreeWalk {
         Query.GetPage query = new Query.GetPage(level.directory, limit, level.cursor, null);
         return exchange.query(query, freshness, exchange.timeout()).map(answer -> {
             if (answer.reply() instanceof Refusal refusal
-                    && ((!level.begun && isDeleted(refusal)) || skips.test(level.directory, refusal))) {
+                    && (skips.test(level.directory, refusal) || (!level.begun && isDeleted(refusal)))) {
                 level.cursor = null;
             } else {
                 Reply.Listed page = (Reply.Listed) found.apply(answer);

@@ -29,13 +29,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * COPY (RFC 4918, 9.8). First copies the entry itself, over an existing destination, then everything below it in
  * batches of {@value #BATCH_ENTRIES} entries, which keeps log entries small. Each file is copied in its current state;
- * files deleted meanwhile are skipped. Symlinks below the entry are copied as symlinks. A 207 lists what failed.
+ * files deleted meanwhile are skipped. A directory that is gone may only have been renamed, so it is a failure. Symlinks below
+ * the entry are copied as symlinks. A 207 lists what failed.
  */
 final class TreeCopy {
     // So a batch copies at most this many times the largest inline content.
@@ -144,7 +146,24 @@ final class TreeCopy {
         }
 
         Future<Void> copy() {
-            return AsyncLoop.whileTrue(() -> walk.next().compose(this::copy));
+            return sourceInode()
+                    .compose(before -> AsyncLoop.whileTrue(() -> walk.next().compose(this::copy))
+                            .compose(walked -> sourceInode())
+                            .map(after -> {
+                                if (!after.equals(before)) {
+                                    failures.putIfAbsent(
+                                            to, new Refusal(ErrorCode.ESTALE, from + ": was replaced meanwhile", from));
+                                }
+                                return null;
+                            }));
+        }
+
+        /** The walk goes by paths, and so doesn't notice that another directory has taken the name of the source. */
+        private Future<OptionalLong> sourceInode() {
+            return call.query(new Query.GetStat(from, true, false), new ReadMode.Linearizable(), call.timeout())
+                    .map(answer -> answer.reply() instanceof Reply.Stated found
+                            ? OptionalLong.of(found.stat().inode())
+                            : OptionalLong.empty());
         }
 
         private Future<Boolean> copy(List<TreeWalk.Entry> slice) {
@@ -172,7 +191,7 @@ final class TreeCopy {
             return call.executeNext(new Command.Batch(items), guard).map(answer -> {
                 List<Reply.Result> results = ((Reply.Results) DavRefusals.made(answer)).items();
                 for (int i = 0; i < results.size(); i++) {
-                    if (results.get(i).reply() instanceof Refusal refusal && isFailure(refusal)) {
+                    if (results.get(i).reply() instanceof Refusal refusal && isFailure(part.get(i), refusal)) {
                         note(part.get(i).path(), refusal);
                     }
                 }
@@ -181,8 +200,11 @@ final class TreeCopy {
         }
 
         /** The first attempt may have ended anywhere, so a retry adds what is missing and leaves the rest. */
-        private boolean isFailure(Refusal refusal) {
-            return !walk.isDeleted(refusal) && !(resumed && refusal.code() == ErrorCode.EEXIST);
+        private boolean isFailure(TreeWalk.Entry met, Refusal refusal) {
+            boolean deletedFile = met.stat().type() != EntryType.DIRECTORY
+                    && refusal.code() == ErrorCode.ENOENT
+                    && met.path().equals(refusal.path());
+            return !deletedFile && !(resumed && refusal.code() == ErrorCode.EEXIST);
         }
     }
 
@@ -196,9 +218,10 @@ final class TreeCopy {
     private void note(FilePath source, Refusal refusal) {
         FilePath failed = moved(source);
         FilePath missing = refusal.path();
-        if (missing != null && MISSING.contains(refusal.code()) && !TreeMethods.isWithin(missing, from)) {
+        if (missing != null && MISSING.contains(refusal.code())) {
             // It stands for all that would be below it.
-            failed = TreeMethods.isWithin(missing, to) ? missing.with(null) : to;
+            FilePath copy = TreeMethods.isWithin(missing, from) ? moved(missing) : missing.with(null);
+            failed = TreeMethods.isWithin(copy, to) ? copy : to;
         }
         boolean explained = false;
         for (FilePath earlier : failures.keySet()) {
