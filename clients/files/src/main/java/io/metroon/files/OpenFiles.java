@@ -423,7 +423,7 @@ public final class OpenFiles implements AutoCloseable {
 
     /** The open stays in its snapshot when the symlink is pointed at a later one. */
     private MetroonPath pastLinksIntoSnapshots(MetroonPath path, Stat found) {
-        if (!found.linkedIntoSnapshot()) {
+        if (!found.linkedIntoSnapshot() && !mayBeInSnapshot(path, found)) {
             return path;
         }
         try {
@@ -431,6 +431,17 @@ public final class OpenFiles implements AutoCloseable {
             return real.isInSnapshot() ? real : path;
         } catch (RefusedException changedSinceTheOpen) {
             return path;
+        }
+    }
+
+    /** Below feature level 14 no answer says so. The only sign is that the file is older than the open one of its number. */
+    private boolean mayBeInSnapshot(MetroonPath path, Stat found) {
+        synchronized (calls.monitor) {
+            SharedFile open = byInode.get(found.inode());
+            return open != null
+                    && open.known().version() > found.version()
+                    && path.anchor() == null
+                    && !path.isInSnapshot();
         }
     }
 
