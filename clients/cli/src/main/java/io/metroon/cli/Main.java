@@ -47,7 +47,8 @@ public final class Main {
         Optional<IOException> lost = terminal.outFailure();
         if (code == ExitCode.DONE && lost.isPresent() && !terminal.hasReaderLeft()) {
             new ErrorReporter(terminal).say(lost.get(), List.of(args).contains("--json"));
-            code = ExitCode.REFUSED;
+            // Not a refusal, after which a script might repeat a change that has taken effect.
+            code = ExitCode.UNKNOWN;
         }
         System.exit(code);
     }

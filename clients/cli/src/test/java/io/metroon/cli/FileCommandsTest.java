@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
@@ -176,6 +177,22 @@ class FileCommandsTest {
         assertThat(metroon.out() + metroon.err()).contains("/a/b");
         assertThat(home.resolve("out/x")).exists();
         assertThat(home.resolve("out.unfinished")).exists();
+    }
+
+    @Test
+    void aContinuedExport_callsNothingLeftOverInADirectoryThatItCouldNotList() throws IOException {
+        tree();
+        Path out = home.resolve("out");
+        done("export", "/a", out.toString());
+        Files.setPosixFilePermissions(out, PosixFilePermissions.fromString("rwx------"));
+        Files.createFile(home.resolve("out.unfinished"));
+        Files.createFile(out.resolve("gone"));
+        metroon.cluster().tree().deleteWhenListed("/a/b");
+
+        assertThat(metroon.run("export", "/a", out.toString())).isEqualTo(ExitCode.REFUSED);
+
+        assertThat(metroon.out()).contains("not deleted: " + out.resolve("gone"));
+        assertThat(metroon.out()).doesNotContain(out.resolve("b/c").toString());
     }
 
     @ParameterizedTest

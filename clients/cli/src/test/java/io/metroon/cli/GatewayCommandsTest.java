@@ -298,7 +298,7 @@ class GatewayCommandsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"cat /f /f /f", "get /f -", "ls /"})
+    @ValueSource(strings = {"cat /f /f /f", "get /f -"})
     void outputThatCannotBeWritten_failsTheCommand(String command) throws Exception {
         write("/f", "x".repeat(60_000));
 
@@ -308,6 +308,28 @@ class GatewayCommandsTest {
 
         assertThat(full.errorReader().lines()).singleElement().asString().startsWith("metroon: standard output: ");
         assertThat(full.waitFor()).isEqualTo(ExitCode.REFUSED);
+    }
+
+    @Test
+    void aChangeWhoseReportCannotBeWritten_isNotCalledRefused() throws Exception {
+        Process full = builder(environment(), "mkdir", "--json", "/d")
+                .redirectOutput(new File("/dev/full"))
+                .start();
+
+        assertThat(full.errorReader().lines()).singleElement().asString().contains("standard output: ");
+        assertThat(full.waitFor()).isEqualTo(ExitCode.UNKNOWN);
+        done("stat", "/d");
+    }
+
+    @Test
+    void get_whoseReaderHasLeft_fails() throws Exception {
+        write("/f", "x".repeat(60_000));
+        Process unread = process(environment(), "get", "/f", "-");
+
+        unread.getInputStream().close();
+
+        assertThat(unread.errorReader().lines()).anyMatch(line -> line.startsWith("metroon: standard output: "));
+        assertThat(unread.waitFor()).isEqualTo(ExitCode.REFUSED);
     }
 
     @ParameterizedTest

@@ -10,7 +10,7 @@ public final class ExitCode {
     public static final int USAGE = 2;
     /** No node could answer. Nothing changed. */
     public static final int UNAVAILABLE = 3;
-    /** A change was sent, and it is not known whether it took effect. */
+    /** A change was sent, and it is not known whether it took effect. Or the output that tells the outcome was lost. */
     public static final int UNKNOWN = 4;
 
     private ExitCode() {}

@@ -50,7 +50,7 @@ public final class Get implements Callable<Integer> {
         try (MetroonClient client = at.connect(cluster);
                 Progress progress = print.progress("get", Progress.Unit.BYTES)) {
             if (Terminal.isOut(file)) {
-                terminal.show(out -> client.blocking().getContent(path, out));
+                client.blocking().getContent(path, terminal.content());
             } else {
                 Path target = Files.isDirectory(file) ? LocalPaths.child(file, path.name()) : file;
                 Unfinished.file(target, false, out -> client.blocking().getContent(path, progress.counting(out)));

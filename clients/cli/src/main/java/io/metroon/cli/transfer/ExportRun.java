@@ -64,6 +64,9 @@ final class ExportRun implements AutoCloseable {
     private final LinkTable<Long, Path> linked = new LinkTable<>(LinkTable.BYTES_MAX);
     private final List<Link> links = new ArrayList<>();
 
+    /** The open directories whose listing was refused. What an earlier run has put there may still be in the source. */
+    private final Set<MetroonPath> unlisted = new HashSet<>();
+
     /** A further name of a file. */
     private record Link(Stat stat, Path first, Path path) {}
 
@@ -99,7 +102,10 @@ final class ExportRun implements AutoCloseable {
         open.push(new Open(source, target.path()));
         tally.one(Count.DIRECTORIES);
         TreeWalk walk = new TreeWalk(client, source);
-        walk.onUnlisted((directory, refused) -> tally.fail(directory + ": " + ErrorReporter.sentence(refused)));
+        walk.onUnlisted((directory, refused) -> {
+            unlisted.add(directory);
+            tally.fail(directory + ": " + ErrorReporter.sentence(refused));
+        });
         while (walk.hasNext()) {
             Stat stat = walk.next();
             while (open.size() > walk.depth()) {
@@ -141,7 +147,8 @@ final class ExportRun implements AutoCloseable {
     }
 
     private Ended end(Open directory) {
-        if (target.isContinued()) {
+        boolean listed = !unlisted.remove(directory.stat().path());
+        if (listed && target.isContinued()) {
             try (DirectoryStream<Path> children = Files.newDirectoryStream(directory.path())) {
                 for (Path child : children) {
                     if (!directory.names().contains(LocalPaths.name(child))) {
