@@ -37,7 +37,7 @@ final class SharedClient {
         files.flushAtExit();
         this.cache = new StatusCache(settings.cacheAge(), System::nanoTime);
         if (!settings.cacheAge().isZero()) {
-            connected.watch(MetroonPath.ROOT, -1, cache::broken).subscribe(cache);
+            cache.subscribeTo(connected.watch(MetroonPath.ROOT, -1, cache::broken));
         }
     }
 

@@ -23,11 +23,14 @@ import org.jspecify.annotations.Nullable;
  * do this process's own changes, which it must see at once. An answer is stored only if the feed has not passed its revision, and nothing was
  * dropped as a whole while it travelled. The feed says nothing about directories that the user can't list, and a node may hang without
  * closing it: the age bounds both cases.
+ *
+ * <p>A feed that has failed is asked for again after a read has succeeded, which shows that the login works and the cluster answers.
  */
 final class StatusCache implements Flow.Subscriber<WatchEvent> {
     private static final System.Logger LOG = System.getLogger(StatusCache.class.getName());
     private static final long BYTES_MAX = 32 << 20;
     private static final int ENTRY_BYTES = 700;
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final long ageNanos;
     private final LongSupplier nanoClock;
@@ -40,11 +43,23 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
     /** Up to which the feed has told everything; the largest number while it can't be relied on. */
     private long revision = Long.MAX_VALUE;
 
+    private volatile Flow.Publisher<WatchEvent> feed = subscriber -> {};
+    /** When the feed failed; null while there is a subscription. */
+    private @Nullable Long failedNanos;
+
+    private boolean warned;
+
     private record Kept(Stat stat, long sinceNanos, long bytes) {}
 
     StatusCache(Duration age, LongSupplier nanoClock) {
         this.ageNanos = age.toNanos();
         this.nanoClock = nanoClock;
+    }
+
+    /** Each subscription must begin at the newest revision, and call {@link #broken} when its stream ends. */
+    void subscribeTo(Flow.Publisher<WatchEvent> changes) {
+        feed = changes;
+        changes.subscribe(this);
     }
 
     /** The cached attributes, or else those that a linearizable read gives. */
@@ -71,7 +86,18 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
                 put(path, stat, now);
             }
         }
+        if (takeRetry(now)) {
+            feed.subscribe(this);
+        }
         return stat;
+    }
+
+    private synchronized boolean takeRetry(long now) {
+        if (failedNanos == null || now - failedNanos < RETRY_NANOS) {
+            return false;
+        }
+        failedNanos = null;
+        return true;
     }
 
     private void put(MetroonPath path, Stat stat, long now) {
@@ -132,6 +158,7 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
         }
         if (revision != Long.MAX_VALUE || event instanceof WatchEvent.Progress) {
             revision = event.revision();
+            warned = false;
         }
     }
 
@@ -146,10 +173,12 @@ final class StatusCache implements Flow.Subscriber<WatchEvent> {
     }
 
     @Override
-    public void onError(Throwable failure) {
+    public synchronized void onError(Throwable failure) {
         LOG.log(
-                System.Logger.Level.WARNING,
-                "The status cache is off, since the change feed was refused: " + failure.getMessage());
+                warned ? System.Logger.Level.DEBUG : System.Logger.Level.WARNING,
+                "The status cache is off while the change feed is refused: " + failure.getMessage());
+        warned = true;
+        failedNanos = nanoClock.getAsLong();
         broken();
     }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -100,6 +101,22 @@ class StatusCacheTest {
         cache.broken();
         update(2, EntryType.FILE, 8);
         assertThat(List.of(asks(2), asks(2))).containsExactly(true, true);
+        cache.onNext(new WatchEvent.Progress(2));
+        assertThat(List.of(asks(2), asks(2))).containsExactly(true, false);
+    }
+
+    @Test
+    void aFeedThatFailed_isAskedForAgainByOneRead_aSecondLater() {
+        AtomicInteger subscriptions = new AtomicInteger();
+        cache.subscribeTo(subscriber -> subscriptions.incrementAndGet());
+        cache.onError(new IllegalStateException("refused"));
+        assertThat(List.of(asks(1), asks(1))).containsExactly(true, true);
+        assertThat(subscriptions).hasValue(1);
+
+        nanos += Duration.ofSeconds(1).toNanos();
+
+        assertThat(List.of(asks(1), asks(1))).containsExactly(true, true);
+        assertThat(subscriptions).hasValue(2);
         cache.onNext(new WatchEvent.Progress(2));
         assertThat(List.of(asks(2), asks(2))).containsExactly(true, false);
     }
