@@ -2044,7 +2044,8 @@ components:
       in: header
       description: |
         1 to 255 visible ASCII characters, bare or quoted. The first answer to a key is repeated for 24 hours, a refusal
-        for ten minutes; the same key with another method, path or body is 422 `EKEYREUSED`.
+        for ten minutes; the same key with another method, path or body is 422 `EKEYREUSED`. An answer of over 2 KiB can
+        make room for others; a retry is then 410 `EKEYEXPIRED`, and is not executed.
 
         `session:REVISION.RANDOM/LANE/NUMBER` numbers the requests of a program, and costs the servers one answer a lane.
         REVISION is a `Metroon-Revision` that the program has seen, RANDOM has 16 letters, digits, `-` or `_`, and NUMBER is

@@ -15,6 +15,7 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.batch.SplitBatch;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import java.time.Duration;
@@ -114,6 +115,21 @@ class SplitBatchTest {
         assertComplete(first);
         assertComplete(again);
         assertThat(List.of(first.replayed(), again.replayed())).containsExactly(false, true);
+    }
+
+    @Test
+    void aRetry_whoseLaterPartHasLostItsReply_doesNotCallItsOperationsRefused() {
+        Refusal expired = new Refusal(ErrorCode.EKEYEXPIRED, "made room", null);
+        SplitBatch.Log forgetful = (part, key, timeout) -> KEY.equals(key)
+                ? service.append(part, key, timeout)
+                : CompletableFuture.completedFuture(new RevisionedReply(service.revision(), expired, false));
+        assertComplete(run(deletesAndReads(), KEY));
+
+        RevisionedReply retry = SplitBatch.execute(service, forgetful, deletesAndReads(), KEY, TIMEOUT)
+                .toCompletableFuture()
+                .join();
+
+        assertThat(retry.reply()).isEqualTo(expired);
     }
 
     @Test

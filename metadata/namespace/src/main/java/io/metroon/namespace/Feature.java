@@ -134,7 +134,9 @@ public enum Feature {
     /** A condition can name an inode without a version. */
     INODE_CONDITIONS(14),
     /** A tree that is too large for one delete is refused for its locks first. */
-    LOCKED_LARGE_TREES(14);
+    LOCKED_LARGE_TREES(14),
+    /** Large stored replies have a bound in bytes. Beyond it, keys lose their replies and stay. */
+    BOUNDED_REPLIES(14);
 
     private final int level;
 

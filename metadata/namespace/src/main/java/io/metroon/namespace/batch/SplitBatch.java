@@ -113,6 +113,10 @@ public final class SplitBatch {
     }
 
     private CompletionStage<RevisionedReply> applied(RevisionedReply part) {
+        if (part.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EKEYEXPIRED) {
+            // An earlier attempt has executed this part, and nothing says what it did or where it ended.
+            return CompletableFuture.completedFuture(part);
+        }
         revision = part.revision();
         firstRevision = firstRevision == 0 ? revision : firstRevision;
         replayed &= part.replayed();

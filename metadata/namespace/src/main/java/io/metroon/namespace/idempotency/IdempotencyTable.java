@@ -53,6 +53,7 @@ public final class IdempotencyTable {
     private final Rows rows;
     private final Limits limits;
     private final LongSupplier clock;
+    private final LargeReplies large;
     /** No stored key expires before. */
     private long firstExpiryMillis;
 
@@ -60,6 +61,7 @@ public final class IdempotencyTable {
         this.clock = clock;
         this.rows = rows;
         this.limits = limits;
+        large = new LargeReplies(rows);
     }
 
     /** The rows were replaced. */
@@ -179,6 +181,12 @@ public final class IdempotencyTable {
         if (!Arrays.equals(used.fingerprint(), key.fingerprint())) {
             throw new RefusedException(ErrorCode.EKEYREUSED, "the idempotency key was used with another request");
         }
+        if (used.reply().length == 0) {
+            throw new RefusedException(
+                    ErrorCode.EKEYEXPIRED,
+                    "the request with this idempotency key was answered at revision " + used.revision()
+                            + ", but that large answer has made room for others");
+        }
         return new RevisionedReply(used.revision(), ReplyCodec.decode(used.reply()), true);
     }
 
@@ -192,8 +200,8 @@ public final class IdempotencyTable {
             throw new RefusedException(
                     ErrorCode.EKEYSFULL, "all " + limits.idempotencyKeysMax() + " idempotency keys are in use");
         }
-        boolean large = rows.has(Feature.SHARES) && held(client) > limits.idempotencyKeysMax() / LARGE_PART;
-        Row oldest = large
+        boolean holdsMany = rows.has(Feature.SHARES) && held(client) > limits.idempotencyKeysMax() / LARGE_PART;
+        Row oldest = holdsMany
                 ? oldestOf(client)
                 : rows.scan(Table.EXPIRY, new byte[0], 0).peek();
         if (oldest == null || !mayMakeRoom(oldest)) {
@@ -247,11 +255,22 @@ public final class IdempotencyTable {
     /** Stores a row, perhaps in place of another: that of the lane, or of an operation in a batch with the same key. */
     private void store(byte[] rowKey, byte[] client, KeyRow row) {
         byte[] before = rows.put(Table.KEY, rowKey, row.encode(rows.revision()));
+        if (before != null) {
+            uncountReply(rowKey, before);
+        }
+        if (before == null || !rows.has(Feature.SESSIONS) || KeyRow.expiryMillis(before) != row.expiryMillis()) {
+            storeExpiry(rowKey, client, row, before);
+        }
+        if (row.reply().length > LargeReplies.SMALL_BYTES_MAX && rows.has(Feature.BOUNDED_REPLIES)) {
+            large.add(largeKey(rowKey, row), row.reply().length);
+            dropLargeReplies();
+        }
+    }
+
+    private void storeExpiry(byte[] rowKey, byte[] client, KeyRow row, byte @Nullable [] before) {
         byte[] holder = client;
         if (before == null || !rows.has(Feature.SESSIONS)) {
             count(client, 1);
-        } else if (KeyRow.expiryMillis(before) == row.expiryMillis()) {
-            return;
         } else {
             Row expiry = expiry(KeyRow.expiryMillis(before), rowKey);
             holder = client(expiry);
@@ -261,12 +280,36 @@ public final class IdempotencyTable {
         firstExpiryMillis = Math.min(firstExpiryMillis, row.expiryMillis());
     }
 
+    /** Large replies together get as many bytes as a full table of small ones. Their keys stay, so that no retry is executed. */
+    private void dropLargeReplies() {
+        while (large.bytes() > (long) limits.idempotencyKeysMax() * LargeReplies.SMALL_BYTES_MAX) {
+            ReplyKey.Large oldest = large.next();
+            KeyRow row = KeyRow.decode(Objects.requireNonNull(rows.get(Table.KEY, oldest.rowKey())));
+            rows.put(Table.KEY, oldest.rowKey(), row.withoutReply().encode(rows.revision()));
+            large.remove(oldest);
+        }
+    }
+
+    /** For a row that is replaced or removed, and still has its expiry. */
+    private void uncountReply(byte[] rowKey, byte[] value) {
+        if (value.length > LargeReplies.SMALL_BYTES_MAX && rows.has(Feature.BOUNDED_REPLIES)) {
+            large.remove(largeKey(rowKey, KeyRow.decode(value)));
+        }
+    }
+
+    private ReplyKey.Large largeKey(byte[] rowKey, KeyRow row) {
+        return new ReplyKey.Large(client(expiry(row.expiryMillis(), rowKey)), row.revision(), rowKey);
+    }
+
     private void remove(Row expiry) {
         byte[] rowKey = Arrays.copyOfRange(expiry.key(), 8, expiry.key().length);
         if (ReplyKey.kind(rowKey) == ReplyKey.LANE) {
             lose(ByteWriter.int64At(rowKey, Short.BYTES));
         }
-        rows.remove(Table.KEY, rowKey);
+        byte[] value = rows.remove(Table.KEY, rowKey);
+        if (value != null) {
+            uncountReply(rowKey, value);
+        }
         rows.remove(Table.EXPIRY, expiry.key());
         count(client(expiry), -1);
     }
@@ -334,7 +377,7 @@ public final class IdempotencyTable {
      * @param expiryMillis log time from which the key is free again
      * @param fingerprint of the request
      * @param revision at which the request was executed
-     * @param reply encoded
+     * @param reply encoded; empty once it has made room
      * @param number in its lane, at the end of the row; 0 for an ordinary key, whose row ends without it
      */
     private record KeyRow(long expiryMillis, byte[] fingerprint, long revision, byte[] reply, long number) {
@@ -345,6 +388,10 @@ public final class IdempotencyTable {
                     .int64(revision)
                     .bytes(reply);
             return number == 0 ? row.toBytes() : row.int64(number).toBytes();
+        }
+
+        KeyRow withoutReply() {
+            return new KeyRow(expiryMillis, fingerprint, revision, new byte[0], number);
         }
 
         static KeyRow decode(byte[] value) {

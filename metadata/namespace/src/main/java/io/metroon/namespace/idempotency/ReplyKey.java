@@ -7,6 +7,10 @@ import io.metroon.namespace.store.Table;
 
 /** The rows of idempotency keys. The first two bytes of a key are the length of a user's name, or a greater number that tells the kind. */
 public interface ReplyKey {
+    int LARGE = 0xFFF9;
+    int RANK = 0xFFFA;
+    int HELD_BYTES = 0xFFFB;
+    int ALL_BYTES = 0xFFFC;
     int LOST = 0xFFFD;
     int LANE = 0xFFFE;
     int SHARE = 0xFFFF;
@@ -42,6 +46,58 @@ public interface ReplyKey {
         public Encoded encode() {
             return Table.KEY.keyOf(
                     new ByteWriter(2 + client.length).int16(SHARE).raw(client));
+        }
+    }
+
+    /** The size of a large reply, which was stored at a revision in the row of a key or lane that a client holds. */
+    record Large(byte[] client, long revision, byte[] rowKey) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.KEY.keyOf(
+                    new ByteWriter(128).raw(prefix(client)).int64(revision).raw(rowKey));
+        }
+
+        static byte[] prefix(byte[] client) {
+            return new ByteWriter(64).int16(LARGE).bytes(client).toBytes();
+        }
+
+        static Large decode(byte[] key) {
+            ByteReader in = new ByteReader(key, Short.BYTES);
+            return new Large(in.bytes(), in.int64(), in.rest());
+        }
+    }
+
+    /** The bytes of a client's large replies. */
+    record HeldBytes(byte[] client) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.KEY.keyOf(
+                    new ByteWriter(2 + client.length).int16(HELD_BYTES).raw(client));
+        }
+    }
+
+    /** Orders the clients by their {@link HeldBytes}, the greatest first. */
+    record Rank(long held, byte[] client) implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.KEY.keyOf(
+                    new ByteWriter(64).int16(RANK).int64(Long.MAX_VALUE - held).raw(client));
+        }
+
+        static byte[] prefix() {
+            return new ByteWriter(2).int16(RANK).toBytes();
+        }
+
+        static byte[] client(byte[] key) {
+            return new ByteReader(key, Short.BYTES + Long.BYTES).rest();
+        }
+    }
+
+    /** The bytes of all large replies. */
+    record AllBytes() implements RowKey {
+        @Override
+        public Encoded encode() {
+            return Table.KEY.keyOf(new ByteWriter(2).int16(ALL_BYTES));
         }
     }
 

@@ -16,9 +16,12 @@
  * one is refused with EKEYEXPIRED, so a request that was delayed on its way has no effect after later ones. When a lane
  * expires or makes room, its session can't begin any lane again: otherwise a late retry would be executed twice.
  *
+ * <p>Large replies have a bound in bytes, which {@link LargeReplies} counts. Beyond it, the client that holds the most loses its oldest. The
+ * key stays until it expires, and a retry is refused with EKEYEXPIRED. So the size of a reply neither refuses a request nor frees a key.
+ *
  * <p>At the first feature level clients have no shares, and lanes are ordinary keys.
  *
- * <p>Invariants between commands: each key and lane has one expiry; the counts are those of the keys and lanes.
+ * <p>Invariants between commands: each key and lane has one expiry; the counts are those of the keys and lanes, and the sums those of the large replies.
  */
 @NullMarked
 package io.metroon.namespace.idempotency;

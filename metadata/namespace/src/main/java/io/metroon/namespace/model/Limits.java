@@ -9,7 +9,7 @@ package io.metroon.namespace.model;
  * @param linksFollowedMax symlinks followed in one path lookup, as in Linux; ends link loops
  * @param batchItemsMax operations in a batch
  * @param idempotencyKeysMax stored keys and lanes; when the table is full, the oldest key makes room if it is older than ten
- *     minutes, else new keys are refused. One client gets three quarters at most
+ *     minutes, else new keys are refused. One client gets three quarters at most. Large replies together get 2 KiB for each
  * @param idempotencyKeyLifeMillis how long a key and its reply are stored, in log time
  */
 public record Limits(
