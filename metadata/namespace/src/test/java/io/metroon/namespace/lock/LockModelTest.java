@@ -6,14 +6,19 @@ import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.SnapshotChange;
+import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.ModelTree;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -21,6 +26,7 @@ import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.LockState;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.store.NamespaceState;
+import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
@@ -29,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +50,9 @@ class LockModelTest {
     private static final int STEPS = 1_500;
     private static final List<RenameMode> MODES = List.of(RenameMode.values());
     private static final String[] NAMES = {"a", "b", "c"};
+    private static final List<String> USERS = List.of("ada", "ada", "ada", "ada", "bob", "bob", "bob", Caller.ROOT);
+    /** Has as many entries as a user may delete at once. */
+    private static final String LARGE = "/a/b/large";
 
     static LongStream seeds() {
         return Seeds.of("namespace", Effort.of(1, 6, 60));
@@ -51,10 +61,22 @@ class LockModelTest {
     @ParameterizedTest
     @MethodSource("seeds")
     void locks_behaveAsAListOfLockedPaths(long seed) throws IOException {
-        new Run(seed).run();
+        new Run(seed, FeatureLevel.NEWEST).run();
     }
 
-    private record Locked(FilePath path, String token, boolean exclusive, boolean infinite, long expiryMillis) {
+    static LongStream largeSeeds() {
+        return Seeds.of("namespace", Effort.of(1, 3));
+    }
+
+    @ParameterizedTest
+    @MethodSource("largeSeeds")
+    @Tag("full")
+    void aTreeThatIsTooLargeForOneDelete_isRefusedForItsLocksFirst(long seed) throws IOException {
+        new Run(seed, FeatureLevel.THIRTEENTH).runAroundALargeTree();
+    }
+
+    private record Locked(
+            FilePath path, String token, String user, boolean exclusive, boolean infinite, long expiryMillis) {
         boolean covers(FilePath other) {
             return other.equals(path) || (infinite && isBelow(other, path));
         }
@@ -68,25 +90,115 @@ class LockModelTest {
     private static final class Run {
         private final long seed;
         private final Random random;
-        private final Tester tester = new Tester().preparing();
+        private final int level;
+        private final Tester tester;
         private final ModelTree tree = new ModelTree(Limits.DEFAULT);
         private final List<byte[]> log = new ArrayList<>();
         private final List<Long> stamps = new ArrayList<>();
         private List<Locked> locks = new ArrayList<>();
         private int tokens;
+        /** Who sends the commands; empty for the system. */
+        private String user = "";
 
-        Run(long seed) {
+        private int refusedForSize;
+        private int refusedForLocksFirst;
+
+        Run(long seed, int level) {
             this.seed = seed;
+            this.level = level;
             random = new Random(seed);
+            tester = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, level).preparing();
+            tree.run(new Command.RaiseLevel(level));
+        }
+
+        /** Users delete the directories above a large one, which also gets snapshots, is restored, and comes back from the trash. */
+        void runAroundALargeTree() throws IOException {
+            change(Tester.chmod("/", 0777));
+            for (String directory : List.of("/a", "/a/a", "/a/b", "/a/b/c", LARGE)) {
+                change(Tester.directory(directory));
+                change(Tester.chmod(directory, 0777));
+            }
+            for (int part = 0; part < 10; part++) {
+                Command files = new Command.Transaction(IntStream.range(1_000 * part, 1_000 * (part + 1))
+                        .<Command>mapToObj(i -> Tester.file(LARGE + "/" + i))
+                        .toList());
+                assertThat(code(apply(files))).isEqualTo(tree.run(files));
+            }
+            change(Tester.take("/", "whole"));
+            for (int step = 0; step < 200 || refusedForSize < 5 || refusedForLocksFirst < 5; step++) {
+                assertThat(step)
+                        .as("seed %d: %d for size, %d for locks", seed, refusedForSize, refusedForLocksFirst)
+                        .isLessThan(3_000);
+                tester.stampMillis += random.nextInt(4_000);
+                user = "";
+                if (step == 80) {
+                    Command raise = new Command.RaiseLevel(FeatureLevel.NEWEST);
+                    assertThat(code(apply(raise))).isEqualTo(tree.run(raise));
+                }
+                // Closed directories pile up, and would refuse every delete for its permissions.
+                if (!exists(Tester.path(LARGE + "/0")) || random.nextInt(25) == 0) {
+                    bringBack();
+                } else {
+                    user = USERS.get(random.nextInt(USERS.size()));
+                    stepAroundTheLargeTree();
+                }
+                compareLocks();
+            }
+            compareReplicas();
+        }
+
+        private void stepAroundTheLargeTree() {
+            FilePath above = Tester.path(LARGE).prefix(random.nextInt(10) == 0 ? 3 : 1 + random.nextInt(2));
+            switch (random.nextInt(12)) {
+                case 0, 1, 2, 3 -> change(Tester.deleteAll(above.toString()));
+                case 4, 5, 6 ->
+                    lockOrUnlock(random.nextInt(3) == 0 ? above : random.nextBoolean() ? path() : inLarge());
+                case 7 -> {
+                    user = "";
+                    change(Tester.chmod(
+                            above.toString(), random.nextInt(4) > 0 ? 0777 : random.nextBoolean() ? 01777 : 0733));
+                }
+                case 8 -> {
+                    user = "";
+                    Command delete = new Command.Snapshot(new SnapshotChange.Delete(Tester.path("/a"), Name.of("s")));
+                    change(random.nextInt(4) == 0 ? Tester.take("/a", "s") : delete);
+                }
+                case 9 -> {
+                    user = "";
+                    assertThat(apply(new Command.Reclaim(1_000))).isInstanceOf(Reply.Done.class);
+                }
+                default -> change(command());
+            }
+        }
+
+        private FilePath inLarge() {
+            return Tester.path(LARGE + "/" + random.nextInt(10_000));
+        }
+
+        private void bringBack() {
+            if (random.nextBoolean()) {
+                user = Caller.ROOT;
+                FilePath above = Tester.path(LARGE).prefix(1 + random.nextInt(3));
+                change(new Command.Trash(new TrashChange.Undelete(above, TrashChange.NO_ID, above)));
+                return;
+            }
+            // Only eight restores can be pending.
+            while (tester.namespace.isRestoring() && random.nextInt(20) > 0) {
+                assertThat(apply(new Command.Reclaim(1_000))).isInstanceOf(Reply.Done.class);
+            }
+            change(new Command.Snapshot(new SnapshotChange.Delete(Tester.path("/a"), Name.of("s"))));
+            change(new Command.Snapshot(new SnapshotChange.Restore(
+                    FilePath.ROOT, Name.of("whole"), Tester.path("/a"), null, Name.of("kept"))));
+            change(new Command.Snapshot(new SnapshotChange.Delete(FilePath.ROOT, Name.of("kept"))));
         }
 
         void run() throws IOException {
             for (int step = 0; step < STEPS; step++) {
                 tester.stampMillis += random.nextInt(400);
                 if (random.nextInt(4) == 0) {
-                    lockOrUnlock();
+                    lockOrUnlock(path());
                 } else {
-                    change();
+                    change(command());
                 }
                 compareLocks();
             }
@@ -95,7 +207,7 @@ class LockModelTest {
         }
 
         private Reply apply(Command command) {
-            byte[] bytes = CommandCodec.encode(command, null, tester.stampMillis);
+            byte[] bytes = CommandCodec.encode(ofUser(command), null, tester.stampMillis);
             log.add(bytes);
             stamps.add(tester.stampMillis);
             long revision = tester.namespace.revision() + 1;
@@ -104,29 +216,56 @@ class LockModelTest {
                     tester.namespace.apply(revision, tester.stampMillis, bytes).reply();
             long clock = tester.namespace.logClockMillis();
             locks.removeIf(lock -> lock.expiryMillis() <= clock);
+            tree.expect(reply);
             return reply;
         }
 
-        private void change() {
-            Command command = command();
+        private Command ofUser(Command command) {
+            return user.isEmpty() ? command : Tester.by(user, command);
+        }
+
+        private static String code(Reply reply) {
+            return reply instanceof Refusal refusal ? refusal.code().name() : ModelTree.DONE;
+        }
+
+        private boolean mayUse(Locked lock) {
+            return user.isEmpty() || user.equals(Caller.ROOT) || lock.user().equals(user);
+        }
+
+        private void change(Command command) {
             List<String> named = new ArrayList<>();
             locks.stream().filter(lock -> random.nextInt(2) == 0).forEach(lock -> named.add(lock.token()));
-            Reply reply = apply(new Guard(named, List.of()).around(command));
-            String expected = tree.copy().run(command);
+            String code = code(apply(new Guard(named, List.of()).around(command)));
+            locks.stream().filter(lock -> !mayUse(lock)).forEach(lock -> named.remove(lock.token()));
             boolean refusedByLock = isLocked(command, named);
-            String code = reply instanceof Refusal refusal ? refusal.code().name() : ModelTree.DONE;
+            if (command instanceof Command.Delete) {
+                assertThat(code).as("seed %d: %s", seed, command).isEqualTo(ofDelete(command, refusedByLock));
+            }
             if (code.equals("ELOCKED")) {
                 assertThat(refusedByLock).as("seed %d: %s", seed, command).isTrue();
                 return;
             }
-            assertThat(code).as("seed %d: %s", seed, command).isEqualTo(expected);
+            assertThat(code).as("seed %d: %s", seed, command).isEqualTo(tree.run(ofUser(command)));
             if (code.equals(ModelTree.DONE)) {
                 assertThat(refusedByLock)
                         .as("seed %d: %s went through", seed, command)
                         .isFalse();
-                tree.run(command);
                 forget(command);
             }
+        }
+
+        /** Locks are the last reason to refuse a delete, but for its size. */
+        private String ofDelete(Command delete, boolean locked) {
+            String unlocked = tree.predict(ofUser(delete));
+            if (!unlocked.equals("E2BIG")) {
+                return locked && unlocked.equals(ModelTree.DONE) ? "ELOCKED" : unlocked;
+            }
+            if (locked && Feature.LOCKED_LARGE_TREES.isIn(tester.namespace.featureLevel())) {
+                refusedForLocksFirst++;
+                return "ELOCKED";
+            }
+            refusedForSize++;
+            return unlocked;
         }
 
         private Command command() {
@@ -178,6 +317,13 @@ class LockModelTest {
             if (command instanceof Command.Delete delete) {
                 return isRemovalLocked(delete.path(), named);
             }
+            if (command instanceof Command.Snapshot snapshot) {
+                return snapshot.change() instanceof SnapshotChange.Restore restore
+                        && isRemovalLocked(restore.target(), named);
+            }
+            if (command instanceof Command.Trash trash) {
+                return isCovered(((TrashChange.Undelete) trash.change()).to().parent(), named);
+            }
             FilePath path = command instanceof Command.Copy copy
                     ? copy.to()
                     : command instanceof Command.Create create
@@ -206,6 +352,9 @@ class LockModelTest {
         private void forget(Command command) {
             if (command instanceof Command.Delete delete) {
                 forget(delete.path());
+            } else if (command instanceof Command.Snapshot snapshot
+                    && snapshot.change() instanceof SnapshotChange.Restore restore) {
+                forget(restore.target());
             } else if (command instanceof Command.Rename rename
                     && !rename.from().equals(rename.to())) {
                 forget(rename.from());
@@ -217,15 +366,15 @@ class LockModelTest {
             locks.removeIf(lock -> lock.path().equals(path) || isBelow(lock.path(), path));
         }
 
-        private void lockOrUnlock() {
+        private void lockOrUnlock(FilePath path) {
             if (!locks.isEmpty() && random.nextInt(3) == 0) {
                 Locked lock = locks.get(random.nextInt(locks.size()));
+                user = "";
                 Reply reply = apply(new Command.Unlock(lock.path(), lock.token()));
                 // The lock may have expired just now.
                 assertThat(reply instanceof Reply.Done).isEqualTo(locks.remove(lock));
                 return;
             }
-            FilePath path = path();
             boolean missing = !exists(path);
             boolean exclusive = random.nextBoolean();
             boolean infinite = random.nextBoolean();
@@ -237,12 +386,11 @@ class LockModelTest {
                         .as("seed %d", seed)
                         .isFalse();
                 if (missing) {
-                    tree.run(new Command.Create(
-                            path, EntryType.FILE, null, false, Attributes.NONE, IfExists.REFUSE, Condition.NONE));
+                    tree.run(ofUser(Tester.file(path.toString())));
                 }
                 boolean directory = locked.stat().type() == EntryType.DIRECTORY;
                 locks.add(new Locked(
-                        path, token, exclusive, infinite && directory, tester.namespace.logClockMillis() + life));
+                        path, token, user, exclusive, infinite && directory, tester.namespace.logClockMillis() + life));
             } else if (((Refusal) reply).code() == ErrorCode.ELOCKED) {
                 boolean names = missing && isCovered(path.parent(), List.of());
                 assertThat(names || conflicts(path, exclusive, infinite))
@@ -267,7 +415,7 @@ class LockModelTest {
         }
 
         private void compareReplicas() throws IOException {
-            Tester replayed = new Tester();
+            Tester replayed = new Tester(NamespaceStore.inMemory(), Limits.DEFAULT, level);
             for (int i = 0; i < log.size(); i++) {
                 replayed.namespace.apply(i + 2, stamps.get(i), log.get(i));
             }

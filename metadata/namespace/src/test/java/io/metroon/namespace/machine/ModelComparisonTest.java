@@ -4,8 +4,10 @@ import static io.metroon.namespace.machine.Tester.path;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.Guard;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -18,6 +20,7 @@ import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.extent.ExtentReader;
 import io.metroon.namespace.extent.Extents;
 import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -38,9 +41,11 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -97,6 +102,8 @@ public class ModelComparisonTest {
         private final List<Numbered> numbered = new ArrayList<>();
         private final Map<String, Long> newest = new HashMap<>();
         private long begun;
+        /** What each path has led to so far. */
+        private final Map<FilePath, List<Stat>> seen = new HashMap<>();
 
         Run(long seed, NamespaceStore store) {
             this.seed = seed;
@@ -134,7 +141,7 @@ public class ModelComparisonTest {
         }
 
         private void step() {
-            switch (random.nextInt(35)) {
+            switch (random.nextInt(43)) {
                 case 0 -> batch();
                 case 1, 2 -> keyed();
                 case 3 -> repeat();
@@ -146,8 +153,124 @@ public class ModelComparisonTest {
                 case 12, 13 -> repeatNumbered();
                 case 14, 15, 16 -> snapshot();
                 case 17, 18, 19, 20 -> recovery();
+                case 21, 22, 23 -> conditional();
+                case 24, 25 -> guarded();
+                case 26 -> linkIntoSnapshot();
+                case 27, 28 -> readThroughLinks();
                 default -> single(ofSomebody(commands.next()), null);
             }
+        }
+
+        private <T> T pick(List<T> choices) {
+            return choices.get(random.nextInt(choices.size()));
+        }
+
+        /** The paths of all entries. Remembers which inodes they lead to. */
+        private List<FilePath> look() {
+            List<FilePath> paths = new ArrayList<>();
+            for (String line : model.lines().keySet()) {
+                Stat stat = tester.linkStat(line.equals("/") ? line : line.substring(0, line.length() - 1));
+                model.learnNumber(stat);
+                List<Stat> earlier = seen.computeIfAbsent(stat.path(), path -> new ArrayList<>());
+                if (earlier.stream().noneMatch(one -> one.inode() == stat.inode() && one.version() == stat.version())) {
+                    earlier.add(stat);
+                }
+                paths.add(stat.path());
+            }
+            return paths;
+        }
+
+        /** Mostly of an entry that has or had this path: it may have been replaced, restored or undeleted since. */
+        private Condition.Tag tag(FilePath path, List<FilePath> paths) {
+            List<Stat> earlier = Objects.requireNonNull(seen.get(random.nextInt(8) == 0 ? pick(paths) : path));
+            return commands.tag(random.nextBoolean() ? earlier.get(earlier.size() - 1) : pick(earlier));
+        }
+
+        private void conditional() {
+            List<FilePath> paths = look();
+            FilePath path = pick(paths);
+            single(ofSomebody(commands.conditional(path, tag(path, paths))), null);
+        }
+
+        private void guarded() {
+            List<FilePath> paths = look();
+            boolean joint = Feature.JOINT_CONDITIONS.isIn(tester.namespace.featureLevel());
+            Guard guard = new Guard(
+                    List.of(),
+                    Stream.generate(() -> alternative(paths))
+                            .limit(random.nextInt(3))
+                            .toList(),
+                    joint ? alternative(paths) : null);
+            Command command = joint && random.nextBoolean() ? commands.recovery() : commands.next();
+            single(ofSomebody(guard.around(command)), null);
+            model.adoptVersions(tester.namespace);
+        }
+
+        private Guard.Alternative alternative(List<FilePath> paths) {
+            FilePath path = pick(paths);
+            return new Guard.Alternative(
+                    random.nextInt(10) == 0 ? commands.somewhere() : path,
+                    Stream.generate(() -> new Guard.Term(random.nextInt(3) == 0, null, tag(path, paths)))
+                            .limit(random.nextInt(4) == 0 ? 2 : 1)
+                            .toList());
+        }
+
+        private void linkIntoSnapshot() {
+            if (Feature.SNAPSHOTS.isIn(tester.namespace.featureLevel())) {
+                single(ofSomebody(commands.linkIntoSnapshot()), null);
+            }
+        }
+
+        /** Reads at and behind each symlink, in a batch. Its stored reply must say the same. */
+        private void readThroughLinks() {
+            List<Command.Keyed> reads = new ArrayList<>();
+            for (FilePath link : look()) {
+                if (tester.linkStat(link.toString()).type() == EntryType.SYMLINK) {
+                    for (FilePath path : List.of(link, path(link + pick(List.of("/a", "/b", "/c/d", "/.snapshot"))))) {
+                        reads.add(new Command.Keyed(new Query.GetStat(path, random.nextInt(4) > 0, false), null));
+                        reads.add(new Command.Keyed(new Query.GetContent(path), null));
+                    }
+                }
+            }
+            Command batch = ofSomebody(new Command.Batch(reads));
+            Caller caller = batch instanceof Command.As as ? as.caller() : null;
+            IdempotencyKey key = Tester.key("key-" + keys++);
+            RevisionedReply first = apply(batch, key);
+            if (isRefused(first, ErrorCode.EKEYSFULL)) {
+                return;
+            }
+            List<String> expected = reads.stream()
+                    .map(read -> model.ask(caller, tree -> expected(read.operation())))
+                    .toList();
+            assertThat(shown(first)).as("seed %d: %s", seed, batch).isEqualTo(expected);
+            assertThat(shown(apply(batch, key))).as("seed %d: %s", seed, batch).isEqualTo(expected);
+        }
+
+        private String expected(Operation read) {
+            FilePath path = ((Operation.OnPath) read).path();
+            boolean follow = !(read instanceof Query.GetStat stat) || stat.follow();
+            String content = read instanceof Query.GetContent ? model.content(path) : "";
+            String line = model.stat(path, follow);
+            // Of a file in chunks, the model has no bytes.
+            if (content.startsWith("E") && !(content.equals("ENODATA") && model.isChunked(path))) {
+                return content;
+            }
+            return line.contains(" ") ? line + " " + model.isLinkedIntoSnapshot(path, follow) : line;
+        }
+
+        private List<String> shown(RevisionedReply batch) {
+            return ((Reply.Results) batch.reply())
+                    .items().stream().map(item -> shown(item.reply())).toList();
+        }
+
+        private String shown(Reply reply) {
+            if (reply instanceof Refusal refusal) {
+                return refusal.code().name();
+            }
+            Stat stat = reply instanceof Reply.Content content
+                    ? content.stat()
+                    : reply instanceof Reply.Chunked chunked ? chunked.stat() : ((Reply.Stated) reply).stat();
+            return ModelTree.line(stat) + " " + stat.linkedIntoSnapshot();
         }
 
         private void snapshot() {

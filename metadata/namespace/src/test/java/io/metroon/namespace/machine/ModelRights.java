@@ -106,15 +106,23 @@ record ModelRights(Caller caller, boolean system, ModelAccounts.@Nullable Token 
         permitted((directory.mode & STICKY) == 0 || owns(node) || owns(directory));
     }
 
-    /** As rm -r: what is in a directory goes before it. */
+    /** As rm -r: what is in a directory goes before it. Only a superuser removes more than 10,000 entries at once. */
     void removeBelow(Node directory) {
+        removeBelow(directory, all() ? Integer.MAX_VALUE : 10_000);
+    }
+
+    /** Returns how many more may follow. */
+    private int removeBelow(Node directory, int entriesMax) {
         if (!directory.children.isEmpty()) {
             needList(directory);
         }
+        int left = entriesMax;
         for (Node child : directory.children.values()) {
-            removeBelow(child);
+            ModelSnapshots.require(left > 0, ErrorCode.E2BIG);
+            left = removeBelow(child, left - 1);
             remove(directory, child);
         }
+        return left;
     }
 
     void move(Node from, Node moved, Node to, @Nullable Node other, boolean exchange) {

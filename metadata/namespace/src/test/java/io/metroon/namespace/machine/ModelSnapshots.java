@@ -159,7 +159,7 @@ final class ModelSnapshots implements SnapshotChange.Handler<String> {
 
     @Override
     public String handle(SnapshotChange.Restore restore) {
-        Node then = ModelTree.there(tree.walk(restore.source(), false, false));
+        Node then = tree.source(restore.source(), false);
         require(then.past, ErrorCode.EINVAL);
         boolean inPlace = restore.to() == null;
         Spot to = tree.walk(restore.target(), inPlace && restore.entry().isRoot(), false);

@@ -3,6 +3,7 @@ package io.metroon.namespace.machine;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
+import io.metroon.namespace.Guard;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.TrashChange;
 import io.metroon.namespace.model.Attributes;
@@ -12,6 +13,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.restore.Restores;
@@ -25,8 +27,10 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -134,6 +138,13 @@ public final class ModelTree implements Command.Handler<String> {
     private boolean lastWritten;
     private boolean posix;
     private boolean largeXattrs;
+    private boolean inodeConditions;
+    private boolean snapshotLinks;
+    /** Whether a path is resolved for a change, and so may not lead into a snapshot. */
+    private boolean changing;
+    /** The identities of the entries whose inode numbers it has learnt. */
+    private final Map<Long, Object> numbered = new HashMap<>();
+
     private Spot entered = new Spot(root, null, root);
     long revision;
     long now;
@@ -166,10 +177,9 @@ public final class ModelTree implements Command.Handler<String> {
         snapshots.expect(reply);
     }
 
-    public ModelTree copy() {
-        ModelTree copy = new ModelTree(limits);
-        copy.root = root.copy(null);
-        return copy;
+    /** To be called with a fresh stat, before a condition names its inode. The model has no numbers. */
+    public void learnNumber(Stat stat) {
+        numbered.put(stat.inode(), there(walk(stat.path(), false, false)).identity);
     }
 
     /** What the last command replied with; null for nothing. */
@@ -198,16 +208,26 @@ public final class ModelTree implements Command.Handler<String> {
 
     /** Executes a command other than a batch. Returns {@link #DONE} or the name of an error code. */
     public String run(Command command) {
+        return run(command, true);
+    }
+
+    private String run(Command command, boolean keep) {
         Node before = root.copy(null);
         List<ModelTrash.Item> deleted = new ArrayList<>(trash.items);
         seen = null;
-        try {
-            return command.dispatch(this);
-        } catch (Refused e) {
+        changing = true;
+        String result = ask(() -> command.dispatch(this));
+        changing = false;
+        if (!keep || !result.equals(DONE)) {
             root = before;
             trash.items = deleted;
-            return e.code.name();
         }
+        return result;
+    }
+
+    /** The same without an effect, for a command that takes no snapshot. */
+    public String predict(Command command) {
+        return run(command, false);
     }
 
     /** Whether the sender of a command is let in: {@link #DONE} or the name of an error code. */
@@ -242,6 +262,17 @@ public final class ModelTree implements Command.Handler<String> {
             Node node = there(walk(path, follow, false));
             return line(node, rights.may(node, "r"));
         });
+    }
+
+    /** Whether only a symlink leads a path into a snapshot, as far as the feature level tells. It must lead to an entry. */
+    boolean isLinkedIntoSnapshot(FilePath path, boolean follow) {
+        return snapshotLinks
+                && there(walk(path, follow, false)).past
+                && !path.names().contains(Name.of(ModelSnapshots.NAME));
+    }
+
+    boolean isChunked(FilePath file) {
+        return existing(file).chunked;
     }
 
     /** The names in a directory, or the name of an error code. */
@@ -300,6 +331,16 @@ public final class ModelTree implements Command.Handler<String> {
         throw new Refused(ErrorCode.EACCES);
     }
 
+    /** The entry that a command copies, which may be in a snapshot. */
+    Node source(FilePath path, boolean follow) {
+        changing = false;
+        try {
+            return there(walk(path, follow, false));
+        } finally {
+            changing = true;
+        }
+    }
+
     Spot walkAll(FilePath path, boolean follow, boolean makeParents) {
         Deque<Step> todo = new ArrayDeque<>();
         path.names().forEach(name -> todo.add(new Step(name.toString(), true)));
@@ -353,6 +394,7 @@ public final class ModelTree implements Command.Handler<String> {
 
     private Spot enter(Node directory, String name) {
         if (name.equals(ModelSnapshots.NAME)) {
+            ModelSnapshots.require(!changing, ErrorCode.EPERM);
             return new Spot(directory, name, snapshots.directory(directory));
         }
         return switch (name) {
@@ -403,15 +445,25 @@ public final class ModelTree implements Command.Handler<String> {
         names(spot.directory());
     }
 
-    private static void check(Condition condition, @Nullable Node node) {
-        // Supports only the two conditions with {@code *}: other tags contain inode
-        // numbers, which the model doesn't have.
-        if (condition.ifMatch() != null && node == null) {
+    private void check(Condition condition, @Nullable Node node) {
+        List<Condition.Tag> wanted = condition.ifMatch();
+        if (wanted != null && wanted.stream().noneMatch(tag -> has(node, tag))) {
             throw new Refused(ErrorCode.ECONDITION);
         }
-        if (condition.ifNoneMatch() != null && node != null) {
-            throw new Refused(ErrorCode.EEXIST);
+        List<Condition.Tag> unwanted = condition.ifNoneMatch();
+        if (unwanted != null && unwanted.stream().anyMatch(tag -> has(node, tag))) {
+            throw new Refused(unwanted.contains(Condition.Tag.ANY) ? ErrorCode.EEXIST : ErrorCode.ECONDITION);
         }
+    }
+
+    private boolean has(@Nullable Node node, Condition.Tag tag) {
+        if (node == null || tag.equals(Condition.Tag.ANY)) {
+            return node != null;
+        }
+        return node.identity == numbered.get(tag.inode())
+                && (tag.version() == Condition.Tag.ANY_VERSION
+                        ? inodeConditions
+                        : tag.version() == (tag.content() ? node.contentVersion : node.version));
     }
 
     private void set(Node node, Attributes attributes, boolean existed) {
@@ -496,6 +548,8 @@ public final class ModelTree implements Command.Handler<String> {
     public String handle(Command.RaiseLevel raiseLevel) {
         posix |= Feature.POSIX.isIn(raiseLevel.level());
         largeXattrs |= Feature.LARGE_XATTRS.isIn(raiseLevel.level());
+        inodeConditions |= Feature.INODE_CONDITIONS.isIn(raiseLevel.level());
+        snapshotLinks |= Feature.SNAPSHOT_LINKS.isIn(raiseLevel.level());
         trash.enabled |= Feature.TRASH.isIn(raiseLevel.level());
         snapshots.narrow |= Feature.STRICT_RIGHTS.isIn(raiseLevel.level());
         return DONE;
@@ -625,6 +679,7 @@ public final class ModelTree implements Command.Handler<String> {
         if (delete.mustBeDirectory() && !node.isDirectory()) {
             return refuse(ErrorCode.ENOTDIR);
         }
+        check(delete.condition(), node);
         snapshots.requireNoneIn(node);
         if (delete.recursive()) {
             rights.removeBelow(node);
@@ -756,7 +811,7 @@ public final class ModelTree implements Command.Handler<String> {
 
     @Override
     public String handle(Command.Copy copy) {
-        Node source = there(walk(copy.from(), copy.follow(), false));
+        Node source = source(copy.from(), copy.follow());
         rights.need(source, source.type == EntryType.SYMLINK ? "" : "r");
         if (source.type == EntryType.FILE && source.content == null && !source.chunked) {
             return refuse(ErrorCode.ENODATA);
@@ -827,9 +882,28 @@ public final class ModelTree implements Command.Handler<String> {
         throw new IllegalStateException("see LockModelTest for locks");
     }
 
+    /** Knows the conditions on tags. LockModelTest has the locks. */
     @Override
     public String handle(Command.Guarded guarded) {
-        throw new IllegalStateException("see LockModelTest for locks");
+        Guard guard = guarded.guard();
+        boolean holds = (guard.anyOf().isEmpty() || guard.anyOf().stream().anyMatch(this::holds))
+                && (guard.required() == null || holds(guard.required()));
+        return holds ? guarded.command().dispatch(this) : refuse(ErrorCode.ECONDITION);
+    }
+
+    private boolean holds(Guard.Alternative alternative) {
+        Node node = reached(alternative.path());
+        return alternative.allOf().stream()
+                .allMatch(term -> has(node, Objects.requireNonNull(term.tag())) != term.negated());
+    }
+
+    /** To a guard, an entry that the caller can't reach is missing. */
+    private @Nullable Node reached(FilePath path) {
+        try {
+            return walk(path, true, false).node();
+        } catch (Refused e) {
+            return null;
+        }
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.TrashLimits;
 import io.metroon.namespace.tree.Acl;
 import java.util.ArrayList;
@@ -81,6 +82,32 @@ public final class RandomCommands {
                                 path, name, oneIn(2) ? Name.of(pick(SNAPSHOTS)) : null, oneIn(3) ? null : oneIn(4));
                     default -> new SnapshotChange.Delete(path, name);
                 });
+    }
+
+    /** Creates a symlink that may lead into a snapshot, or through one. */
+    public Command linkIntoSnapshot() {
+        String target = pick("", "/", "../", "/a/") + ".snapshot"
+                + (oneIn(8) ? "" : "/" + pick(SNAPSHOTS) + pick("", "", "/a", "/b", "/c/", "/a/..", "/../a"));
+        return Tester.link(top + pick("", "/a", "/b", "/c") + "/" + pick(NAMES), target);
+    }
+
+    /** A tag of an entry as it was seen: of its version, of its content, or of its inode alone. */
+    public Condition.Tag tag(Stat seen) {
+        return switch (random.nextInt(4)) {
+            case 0 -> new Condition.Tag(seen.inode(), seen.version(), false);
+            case 1 -> new Condition.Tag(seen.inode(), seen.contentVersion(), true);
+            default -> new Condition.Tag(seen.inode(), Condition.Tag.ANY_VERSION, oneIn(2));
+        };
+    }
+
+    /** A change of an entry that must have a tag, or must not. */
+    public Command conditional(FilePath path, Condition.Tag tag) {
+        Condition condition = oneIn(4) ? new Condition(null, List.of(tag)) : new Condition(List.of(tag), null);
+        return switch (random.nextInt(4)) {
+            case 0 -> new Command.PutContent(path, bytes(60), Attributes.NONE, condition);
+            case 1 -> new Command.Delete(path, oneIn(2), false, condition);
+            default -> new Command.SetAttributes(path, oneIn(2), false, attributes(), condition);
+        };
     }
 
     /** A recursive delete, a change of the trash, a rollback or a restore, on so few paths that many succeed. */

@@ -62,6 +62,8 @@ class RestoreComparisonTest {
     private final Tester replica = new Tester(LIMITS);
     private Random random = new Random(0);
     private long revision;
+    /** Entries as they were some steps ago. */
+    private final List<Stat> remembered = new ArrayList<>();
 
     private record Taken(FilePath directory, DirectorySnapshot snapshot) {
         FilePath root() {
@@ -94,6 +96,7 @@ class RestoreComparisonTest {
                 compare();
                 changeIfUnchanged();
             }
+            changeIfSameInode();
         }
         lagging.reclaim();
         compare();
@@ -233,6 +236,23 @@ class RestoreComparisonTest {
                 .isInstanceOf(Reply.Stated.class);
         apply(finished, new Command.SetAttributes(seen.path(), false, false, Attributes.NONE, Condition.NONE));
         assertThat(lagging.linkStat(seen.path().toString()).inode()).isEqualTo(seen.inode());
+    }
+
+    /** A condition on an inode holds as long as a stat shows its number, whether or not the rows are written. */
+    private void changeIfSameInode() {
+        List<Stat> entries = entries(lagging, FilePath.ROOT);
+        remembered.add(pick(entries));
+        Stat seen = remembered.size() > 10 ? remembered.remove(random.nextInt(10)) : pick(remembered);
+        boolean same = entries.stream().anyMatch(now -> now.path().equals(seen.path()) && now.inode() == seen.inode());
+        if (entries.stream().noneMatch(now -> now.path().equals(seen.path()))) {
+            return;
+        }
+        Condition.Tag inode = new Condition.Tag(seen.inode(), Condition.Tag.ANY_VERSION, false);
+        Command change = new Command.SetAttributes(
+                seen.path(), false, false, Attributes.NONE, new Condition(List.of(inode), null));
+        revision += REVISIONS_APART;
+        assertThat(result(apply(lagging, change))).as("%s", change).isEqualTo(same ? "done" : "ECONDITION");
+        apply(finished, new Command.SetAttributes(seen.path(), false, false, Attributes.NONE, Condition.NONE));
     }
 
     private void compare() {
