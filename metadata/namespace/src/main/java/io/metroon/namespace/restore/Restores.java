@@ -151,6 +151,11 @@ public record Restores(View view, List<PendingRestore> all, List<PendingRestore>
     }
 
     @Override
+    public boolean isScattered() {
+        return unwritten.stream().anyMatch(one -> one.progress().scattered());
+    }
+
+    @Override
     public boolean reads(long snapshot) {
         return all.stream().anyMatch(one -> one.revision() == snapshot);
     }

@@ -45,6 +45,11 @@ public interface Overlay {
         return List.of();
     }
 
+    /** Whether a directory with rows left to write has moved, and so may be anywhere. */
+    default boolean isScattered() {
+        return false;
+    }
+
     /** Whether a restore needs the snapshot with this revision. */
     default boolean reads(long snapshot) {
         return false;

@@ -66,6 +66,13 @@ public record VersionHandler(Tree tree, VersionStore store) {
         }
         new Versions(tree).requireWritten(directory, path);
         new Versions(tree).requireRestored(path, directory);
+        // No index tells where the directories of a restore have moved.
+        if (tree.overlay().isScattered() && !tree.isEmpty(directory)) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    path,
+                    "a large restore is still being written, and a part of it may have moved here");
+        }
     }
 
     public VersionStep handle(VersionChange.Purge purge) {

@@ -187,6 +187,10 @@ public final class VersionKeeper implements TreeObserver {
         List<Located> all = new ArrayList<>(List.of(new Located(position, place, inode)));
         for (int next = 0; next < all.size(); next++) {
             Located parent = all.get(next);
+            // It may have left a large restore.
+            if (parent.inode.isDirectory() && tree.overlay().isOpen(parent.inode.number())) {
+                versions.requireRestored(place.path(), parent.inode.number());
+            }
             Position inside = parent.inode.isDirectory()
                     ? parent.position.enter(tree, Checks.requireName(parent.place), parent.inode)
                     : null;

@@ -467,6 +467,40 @@ class VersionsTest {
         small.must(History.on("/out"));
     }
 
+    /** {@code /p/d} has moved to {@code /x/y/d} while its files have yet to be set back from "2" to "1". */
+    private static Tester withADirectoryThatHasLeftALargeRollback() {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(directory("/p"), directory("/p/d"), directory("/x"), directory("/x/y"));
+        small.must(content("/p/d/a", "1"), content("/p/d/b", "1"), Tester.take("/p", "s0"));
+        small.must(content("/p/d/a", "2"), content("/p/d/b", "2"), RollbackTest.back("/p", "s0", "s1"));
+        small.must(rename("/p/d", "/x/y/d", Command.RenameMode.NOREPLACE));
+        return small;
+    }
+
+    @Test
+    void aDirectoryAboveOneThatHasLeftALargeRollback_getsVersionsOnceItIsWritten_andAnEmptyOneAtOnce() {
+        Tester small = withADirectoryThatHasLeftALargeRollback();
+
+        assertThat(small.refused(History.on("/x")).code()).isEqualTo(ErrorCode.EBUSY);
+        small.must(directory("/empty"), History.on("/empty"));
+        small.reclaim();
+        small.must(History.on("/x"));
+        assertThat(new History(small, Caller.ROOT).contents("/x/y/d/a")).containsExactly("1");
+    }
+
+    @Test
+    void aDirectoryAboveOneThatHasLeftALargeRollback_movesToWhereVersionsAreKeptOnceItIsWritten() {
+        Tester small = withADirectoryThatHasLeftALargeRollback();
+        small.must(directory("/v"), History.on("/v"), directory("/other"), content("/other/f", "1"));
+        Command in = rename("/x", "/v/x", Command.RenameMode.NOREPLACE);
+
+        assertThat(small.refused(in).code()).isEqualTo(ErrorCode.EBUSY);
+        small.must(rename("/other", "/v/other", Command.RenameMode.NOREPLACE));
+        small.reclaim();
+        small.must(in);
+        assertThat(new History(small, Caller.ROOT).contents("/v/x/y/d/a")).containsExactly("1");
+    }
+
     @Test
     void aFullDirectory_comesBackOnce_withItsQuota() {
         tester.must(
