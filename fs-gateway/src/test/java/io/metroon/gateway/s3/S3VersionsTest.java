@@ -429,10 +429,11 @@ class S3VersionsTest {
     }
 
     @Test
-    void duringALargeRestore_aLockIsUnknown_andItsObjectReadable() {
+    void duringALargeRestore_onlyWhatItHasYetToWrite_lacksVersionAndLock() {
         enable();
         ada.send("PUT /web?object-lock", LOCKS).ok();
-        put("f", "text", MODE, "COMPLIANCE", UNTIL, DATE, HOLD, "ON");
+        String version = put("f", "text", MODE, "COMPLIANCE", UNTIL, DATE, HOLD, "ON");
+        put("f0", "first");
         Caller root = new Caller(Caller.ROOT, List.of());
         FilePath web = FilePath.parse("/web");
         run(new Command.As(root, new Command.Snapshot(new SnapshotChange.Create(web, Name.of("s"), false))));
@@ -441,12 +442,18 @@ class S3VersionsTest {
         run(new Command.As(
                 root, new Command.Snapshot(new SnapshotChange.Rollback(web, Name.of("s"), Name.of("kept")))));
         assertThat(Stream.of("retention", "legal-hold"))
-                .map(part -> ada.ask("GET /web/f?" + part).outcome())
+                .map(part -> ada.ask("GET /web/f0?" + part).outcome())
                 .containsOnly("503 SlowDown");
         assertThat(ada.ask("GET /web/.snapshot/s/f?retention").outcome()).isEqualTo("400 InvalidRequest");
-        assertThat(ada.ask("HEAD /web/f").ok().headers()).doesNotContainKeys(VersionIds.HEADER, MODE, HOLD);
-        IntStream.range(0, 10).forEach(step -> run(new Command.Reclaim(1_000)));
+        assertThat(ada.ask("HEAD /web/f0").ok().headers()).doesNotContainKey(VersionIds.HEADER);
+        for (String request : List.of("HEAD /web/f", "GET /web/f", "GET " + version)) {
+            Reply untouched = ada.ask(request).ok();
+            assertThat(untouched.headers()).as(request).containsKeys(VersionIds.HEADER, MODE, UNTIL, HOLD);
+            assertThat(version).endsWith("=" + id(untouched));
+        }
         assertThat(ada.ask("GET /web/f?retention").ok().all("Mode")).containsExactly("COMPLIANCE");
+        IntStream.range(0, 10).forEach(step -> run(new Command.Reclaim(1_000)));
+        assertThat(ada.ask("HEAD /web/f0").ok().headers()).containsKey(VersionIds.HEADER);
     }
 
     @Test

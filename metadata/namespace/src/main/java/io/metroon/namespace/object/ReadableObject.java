@@ -10,7 +10,6 @@ import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.version.KnownTops;
 import io.metroon.namespace.version.OldVersion;
-import io.metroon.namespace.version.Versions;
 import java.util.Map;
 import java.util.function.Function;
 
@@ -22,7 +21,7 @@ import java.util.function.Function;
 record ReadableObject(TreeView tree, Inode inode, Stat stat) {
     static ReadableObject find(
             TreeView tree, int level, KnownTops tops, ObjectKey key, Function<FilePath, PathWalk.Found> walk) {
-        VersionedKey versioned = VersionedKey.find(key, VersionedBucket.find(tree, key.bucket(), tops), walk);
+        VersionedKey versioned = VersionedKey.findReadable(key, VersionedBucket.find(tree, key.bucket(), tops), walk);
         if (versioned != null && versioned.namedFile() == null) {
             return old(tree, versioned);
         }
@@ -30,15 +29,13 @@ record ReadableObject(TreeView tree, Inode inode, Stat stat) {
                 ? walk.apply(key.path())
                 : new PathWalk.Found(tree, versioned.path().place());
         Inode object = ObjectRules.requireReadable(found, key);
-        Map<String, byte[]> version = versioned == null ? Map.of() : version(tree, versioned, object);
+        Map<String, byte[]> version = versioned == null ? Map.of() : version(versioned, object);
         return new ReadableObject(
                 found.tree(), object, new ObjectTimes(found.tree(), level).stat(key, found.place(), object, version));
     }
 
-    private static Map<String, byte[]> version(TreeView tree, VersionedKey key, Inode file) {
-        // What a large restore brings gets its id only when it is written.
-        if (tree.overlay().isPending()
-                && !new Versions(tree).areWritten(key.path().top())) {
+    private static Map<String, byte[]> version(VersionedKey key, Inode file) {
+        if (!key.hasVersion(file)) {
             return key.bucket().settings().lockable() ? Map.of(ObjectVersion.UNWRITTEN_XATTR, new byte[0]) : Map.of();
         }
         return Map.of(ObjectVersion.XATTR, key.describe(file).encode());

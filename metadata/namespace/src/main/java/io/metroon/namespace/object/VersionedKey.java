@@ -10,8 +10,10 @@ import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.model.object.ObjectVersion;
 import io.metroon.namespace.model.version.VersionInfo;
 import io.metroon.namespace.tree.Checks;
+import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.PathWalk;
+import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.version.OldVersion;
 import io.metroon.namespace.version.VersionedPath;
 import io.metroon.namespace.version.Versions;
@@ -30,6 +32,28 @@ record VersionedKey(ObjectKey key, VersionedBucket bucket, VersionedPath path) {
      */
     static @Nullable VersionedKey find(
             ObjectKey key, @Nullable VersionedBucket bucket, Function<FilePath, PathWalk.Found> walk) {
+        VersionedKey found = locate(key, bucket, walk);
+        if (found != null) {
+            found.requireWritten();
+        }
+        return found;
+    }
+
+    /** The same for a read, which needn't wait for other versions if it names the current one. */
+    static @Nullable VersionedKey findReadable(
+            ObjectKey key, @Nullable VersionedBucket bucket, Function<FilePath, PathWalk.Found> walk) {
+        VersionedKey found = locate(key, bucket, walk);
+        if (found != null && key.namesVersion()) {
+            Inode file = found.namedFile();
+            if (file == null || !found.hasVersion(file)) {
+                found.requireWritten();
+            }
+        }
+        return found;
+    }
+
+    private static @Nullable VersionedKey locate(
+            ObjectKey key, @Nullable VersionedBucket bucket, Function<FilePath, PathWalk.Found> walk) {
         VersionedPath path = bucket == null || key.directory() ? null : VersionedPath.find(key.path(), walk);
         if (bucket == null || path == null || path.place().path().names().size() <= key.bucketDepth()) {
             if (key.namesVersion() && key.version() != ObjectKey.NULL_VERSION) {
@@ -40,10 +64,25 @@ record VersionedKey(ObjectKey key, VersionedBucket bucket, VersionedPath path) {
             }
             return null;
         }
+        return new VersionedKey(key, bucket, path);
+    }
+
+    private void requireWritten() {
         if (key.namesVersion()) {
             new Versions(path.tree()).requireWritten(path.top(), key.path());
         }
-        return new VersionedKey(key, bucket, path);
+    }
+
+    /** False if a large restore has yet to write the key's file or its bytes. Only then do these get an id and a lock. */
+    boolean hasVersion(Inode file) {
+        if (!path.tree().overlay().isPending()) {
+            return true;
+        }
+        TreeView stored = new TreeView(path.tree().view());
+        Dentry entry = stored.lookup(path.place().directory(), Checks.requireName(path.place()));
+        return entry != null
+                && entry.inode() == file.number()
+                && stored.inode(entry).contentVersion() == file.contentVersion();
     }
 
     boolean hasFile() {

@@ -32,8 +32,10 @@ import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.model.object.ObjectSetting;
+import io.metroon.namespace.model.object.ObjectVersion;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
+import io.metroon.namespace.version.History;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
@@ -112,6 +114,55 @@ class ObjectsAndRestoresTest {
         tester.pass(2 * TrashLimits.DEFAULT.keepMillis());
         assertThat(tester.bytesIn(Table.TRASH)).isZero();
         new Tester().load(tester.snapshot());
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void aVersionThatIsShownDuringALargeRestore_isFinal_andCanBeRead(long seed) throws IOException {
+        random = new Random(seed);
+        Limits limits = new Limits(64 << 10, 400, 32, 5, 2, 50, 20_000);
+        tester = new Tester(limits);
+        tester.must(directory("/b"), History.on("/b"), take("/b", "first"));
+        snapshots.add("first");
+        for (int step = 0, shown = 0; step < 200 || shown < 20; step++) {
+            assertThat(step).as("seed %d", seed).isLessThan(3_000);
+            tester.stampMillis += 1_000;
+            String snapshot = random.nextInt(4) > 0 ? snapshots.get(snapshots.size() - 1) : pick(snapshots);
+            tester.run(
+                    switch (random.nextInt(12)) {
+                        case 0 ->
+                            new Command.Snapshot(
+                                    new SnapshotChange.Rollback(BUCKET, Name.of(snapshot), Name.of("kept" + step)));
+                        case 1, 2, 3 -> Tester.content("/b/" + pick(KEYS), "in place " + step);
+                        default -> change("s" + step);
+                    });
+            if (tester.namespace.isRestoring()) {
+                Tester written = new Tester(limits);
+                written.load(tester.snapshot());
+                written.stampMillis = tester.stampMillis;
+                written.reclaim();
+                for (String name : KEYS) {
+                    ObjectKey key = ObjectKey.of(BUCKET, name);
+                    Optional<ObjectVersion> version = version(tester, key);
+                    if (version.isPresent() && !version.get().isMarker()) {
+                        shown++;
+                        assertThat(version(tester, key.at(version.get().info().id())))
+                                .as("seed %d: %s", seed, name)
+                                .isEqualTo(version);
+                        assertThat(version(written, key))
+                                .as("seed %d: %s", seed, name)
+                                .isEqualTo(version);
+                    }
+                }
+            }
+            tester.must(new Command.Reclaim(1 + random.nextInt(4)));
+        }
+    }
+
+    private static Optional<ObjectVersion> version(Tester in, ObjectKey key) {
+        return in.ask(new Query.OnObjects(new ObjectQuery.Get(key, false))) instanceof Reply.Stated found
+                ? ObjectVersion.of(found.stat())
+                : Optional.empty();
     }
 
     private <T> T pick(List<T> choices) {
