@@ -128,11 +128,12 @@ final class TreeCopyTest {
         assertThat(metroon.send("HEAD", "/dav/d/c/c").status()).isEqualTo(404);
     }
 
-    @Test
-    void aDirectoryThatTakesThePlaceOfTheSource_isAFailure() {
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aDirectoryThatTakesThePlaceOfTheSource_isAFailure(int step) {
         metroon.send("MKCOL", "/dav/other");
         metroon.send("MKCOL", "/dav/other/sub");
-        metroon.service.precede(2, new Command.Transaction(List.of(rename("/d", "/old"), rename("/other", "/d"))));
+        metroon.service.precede(step, new Command.Transaction(List.of(rename("/d", "/old"), rename("/other", "/d"))));
 
         Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c");
 

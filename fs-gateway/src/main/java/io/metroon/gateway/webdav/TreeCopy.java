@@ -61,6 +61,20 @@ final class TreeCopy {
     }
 
     Future<Response> run(boolean overwrite) {
+        return infinite
+                ? sourceInode().compose(source -> run(overwrite, source))
+                : run(overwrite, OptionalLong.empty());
+    }
+
+    /** The walk goes by paths, and so doesn't notice that another directory has taken the name of the source. */
+    private Future<OptionalLong> sourceInode() {
+        return call.query(new Query.GetStat(from, true, false), new ReadMode.Linearizable(), call.timeout())
+                .map(answer -> answer.reply() instanceof Reply.Stated found
+                        ? OptionalLong.of(found.stat().inode())
+                        : OptionalLong.empty());
+    }
+
+    private Future<Response> run(boolean overwrite, OptionalLong source) {
         return first(overwrite).compose(answer -> {
             RevisionedReply copy = ofCopy(answer);
             if (overwrite && copy.reply() instanceof Refusal taken && taken.code() == ErrorCode.EEXIST) {
@@ -76,7 +90,7 @@ final class TreeCopy {
             }
             boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
             Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
-                    ? new Members(stated.stat(), answer).copy()
+                    ? new Members(stated.stat(), answer).copyFrom(source)
                     : Future.succeededFuture();
             return below.map(done -> result(replaced).at(answer));
         });
@@ -145,25 +159,16 @@ final class TreeCopy {
                     });
         }
 
-        Future<Void> copy() {
-            return sourceInode()
-                    .compose(before -> AsyncLoop.whileTrue(() -> walk.next().compose(this::copy))
-                            .compose(walked -> sourceInode())
-                            .map(after -> {
-                                if (!after.equals(before)) {
-                                    failures.putIfAbsent(
-                                            to, new Refusal(ErrorCode.ESTALE, from + ": was replaced meanwhile", from));
-                                }
-                                return null;
-                            }));
-        }
-
-        /** The walk goes by paths, and so doesn't notice that another directory has taken the name of the source. */
-        private Future<OptionalLong> sourceInode() {
-            return call.query(new Query.GetStat(from, true, false), new ReadMode.Linearizable(), call.timeout())
-                    .map(answer -> answer.reply() instanceof Reply.Stated found
-                            ? OptionalLong.of(found.stat().inode())
-                            : OptionalLong.empty());
+        Future<Void> copyFrom(OptionalLong source) {
+            return AsyncLoop.whileTrue(() -> walk.next().compose(this::copy))
+                    .compose(walked -> sourceInode())
+                    .map(now -> {
+                        if (!now.equals(source)) {
+                            failures.putIfAbsent(
+                                    to, new Refusal(ErrorCode.ESTALE, from + ": was replaced meanwhile", from));
+                        }
+                        return null;
+                    });
         }
 
         private Future<Boolean> copy(List<TreeWalk.Entry> slice) {
