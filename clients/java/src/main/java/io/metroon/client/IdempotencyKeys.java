@@ -27,6 +27,7 @@ final class IdempotencyKeys {
     static final int DOUBTFUL_MAX = 1_000;
 
     private static final int RANDOM_BYTES = 12;
+    private static final String SESSION = "session:";
 
     private final SecureRandom random = new SecureRandom();
     private final LongSupplier nanoClock;
@@ -89,6 +90,10 @@ final class IdempotencyKeys {
         this.nanoClock = nanoClock;
     }
 
+    static boolean isNumbered(String key) {
+        return key.startsWith(SESSION);
+    }
+
     private String random() {
         byte[] bytes = new byte[RANDOM_BYTES];
         random.nextBytes(bytes);
@@ -132,8 +137,7 @@ final class IdempotencyKeys {
             }
         }
         if (session == null && reply != null && reply.revision() > 0) {
-            session =
-                    new Session("session:" + reply.revision() + "." + random(), nanoClock.getAsLong() + SESSION_NANOS);
+            session = new Session(SESSION + reply.revision() + "." + random(), nanoClock.getAsLong() + SESSION_NANOS);
         }
     }
 }

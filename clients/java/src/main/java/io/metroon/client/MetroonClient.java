@@ -322,6 +322,7 @@ public final class MetroonClient implements AutoCloseable {
      * Executes one operation with your own idempotency key: however often you call this, also from another process after a
      * crash, it takes effect once, and each call returns the first result. The servers know the key for 24 hours, and for ten
      * minutes if the operation was refused. Refused with {@code EKEYREUSED} if the key was used for another operation.
+     * A result of over 2 KiB can make room for others; a later call then throws {@link OutcomeUnknownException}.
      *
      * @param key 1 to 255 visible ASCII characters, without quotation marks and backslashes
      */

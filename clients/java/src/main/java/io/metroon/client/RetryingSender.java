@@ -246,6 +246,8 @@ final class RetryingSender {
             mismatches.answered();
             revisionSeen.accumulateAndGet(reply.revision(), Math::max);
             protobufSeen |= reply.protobuf();
+            // Outside sessions a node says this only of a key that it has executed, perhaps for another process.
+            maybeHappened |= reply.isKeyExpired() && !IdempotencyKeys.isNumbered(call.key());
             Supplier<HttpCall> inJson = reply.typeUnknown() ? call.inJson() : null;
             if (inJson != null) {
                 protobufFromNanos = nanoClock.getAsLong() + JSON_ONLY_NANOS;

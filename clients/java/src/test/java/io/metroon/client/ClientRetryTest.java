@@ -318,6 +318,20 @@ class ClientRetryTest {
     }
 
     @Test
+    void aCallersKeyWhoseReplyIsGone_leavesTheOutcomeUnknown() {
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
+            Operation create = Operation.Create.file(MetroonPath.of("/a"));
+            client.blocking().execute(create, "job-7");
+            cluster.dropReply("job-7");
+
+            assertThatThrownBy(() -> client.blocking().execute(create, "job-7"))
+                    .isInstanceOf(OutcomeUnknownException.class)
+                    .hasMessageContaining("EKEYEXPIRED");
+        }
+        assertThat(cluster.effects()).isEqualTo(1);
+    }
+
+    @Test
     void refusal_isFinal_andRepeatedAfterALostReply() {
         try (MetroonClient client = client(cluster.endpoints()).build()) {
             client.blocking().createFile("/taken");

@@ -17,6 +17,7 @@ public final class LoopbackCluster implements AutoCloseable {
     private final LoopbackTree tree = new LoopbackTree();
     private final Map<String, Reply> replies = new LinkedHashMap<>();
     private final Set<String> lost = new HashSet<>();
+    private final Set<String> withoutReply = new HashSet<>();
     private final List<LoopbackNode> nodes = new ArrayList<>();
     private final Queue<String> streams = new ConcurrentLinkedQueue<>();
     private int effects;
@@ -93,13 +94,19 @@ public final class LoopbackCluster implements AutoCloseable {
         });
     }
 
+    /** Keeps a key without its reply, as a node does with a large one that has made room. */
+    public synchronized void dropReply(String key) {
+        replies.remove(key);
+        withoutReply.add(key);
+    }
+
     /** Executes a request, or repeats the first reply to its key. */
     synchronized Reply answer(String key, Supplier<Reply> request) {
         Reply first = replies.get(key);
         if (first != null) {
             return new Reply(first.status, first.document, true);
         }
-        if (lost.contains(session(key))) {
+        if (lost.contains(session(key)) || withoutReply.contains(key)) {
             return new Reply(410, document(new Problem(410, "EKEYEXPIRED", "/")), false);
         }
         Reply reply = request.get();
