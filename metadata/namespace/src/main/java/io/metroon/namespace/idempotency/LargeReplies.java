@@ -1,5 +1,8 @@
 package io.metroon.namespace.idempotency;
 
+import io.metroon.namespace.bytes.ByteReader;
+import io.metroon.namespace.bytes.ByteWriter;
+import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.store.Table;
 
@@ -26,27 +29,57 @@ record LargeReplies(Rows rows) {
         return rows.number(new ReplyKey.AllBytes());
     }
 
-    /** The oldest reply of the client that holds the most bytes. There must be one. */
+    /**
+     * The oldest reply of the client that holds the most bytes. There must be one. The search begins where that client's last one ended, since
+     * removed rows stay in the store's files until these are merged.
+     */
     ReplyKey.Large next() {
-        byte[] client = ReplyKey.Rank.client(first(ReplyKey.Rank.prefix()));
+        byte[] client = ReplyKey.Rank.client(first(ReplyKey.Rank.prefix(), ReplyKey.Rank.prefix()));
+        Holding holding = holding(client);
         byte[] prefix = ReplyKey.Large.prefix(client);
-        return ReplyKey.Large.decode(first(prefix));
+        byte[] from = new ByteWriter(64).raw(prefix).int64(holding.fromRevision).toBytes();
+        ReplyKey.Large oldest = ReplyKey.Large.decode(first(from, prefix));
+        put(client, new Holding(holding.bytes, oldest.revision()));
+        return oldest;
     }
 
-    private byte[] first(byte[] prefix) {
-        return rows.scan(Table.KEY, prefix, prefix.length).next().key();
+    private byte[] first(byte[] from, byte[] prefix) {
+        return rows.scan(Table.KEY, from, prefix.length).next().key();
     }
 
     private void count(byte[] client, long change) {
-        ReplyKey.HeldBytes held = new ReplyKey.HeldBytes(client);
-        long before = rows.number(held);
-        rows.putNumber(held, before + change);
+        Holding before = holding(client);
+        long bytes = before.bytes + change;
         rows.add(new ReplyKey.AllBytes(), change);
-        if (before > 0) {
-            rows.remove(new ReplyKey.Rank(before, client));
+        if (before.bytes > 0) {
+            rows.remove(new ReplyKey.Rank(before.bytes, client));
         }
-        if (before + change > 0) {
-            rows.mark(new ReplyKey.Rank(before + change, client));
+        if (bytes > 0) {
+            put(client, new Holding(bytes, before.fromRevision));
+            rows.mark(new ReplyKey.Rank(bytes, client));
+        } else {
+            rows.remove(new ReplyKey.HeldBytes(client));
         }
+    }
+
+    /** The bytes of a client's large replies, none of which is older than the revision. */
+    private record Holding(long bytes, long fromRevision) {}
+
+    private Holding holding(byte[] client) {
+        byte[] value = rows.get(new ReplyKey.HeldBytes(client));
+        if (value == null) {
+            return new Holding(0, rows.revision());
+        }
+        ByteReader in = RowFormat.payload(value);
+        return new Holding(in.int64(), in.int64());
+    }
+
+    private void put(byte[] client, Holding holding) {
+        rows.putPayload(
+                new ReplyKey.HeldBytes(client),
+                new ByteWriter(16)
+                        .int64(holding.bytes)
+                        .int64(holding.fromRevision)
+                        .toBytes());
     }
 }
