@@ -68,7 +68,8 @@ import picocli.CommandLine.Spec;
         footer = {
             "",
             "Paths in the namespace start with \"/\".",
-            "Exit codes: 0 done, 1 refused, 2 usage error, 3 unavailable and nothing changed, 4 outcome unknown.",
+            "Exit codes: 0 done, 1 refused, 2 usage error, 3 unavailable and nothing changed, 4 outcome unknown",
+            "or its report lost.",
             "Environment: METROON_ENDPOINTS, the URLs of nodes, comma-separated. METROON_CA, the authorities to trust.",
             "METROON_TOKEN, a token. METROON_USER, a user as NAME:PASSWORD."
         })
