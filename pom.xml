@@ -912,6 +912,8 @@
             <artifactId>maven-javadoc-plugin</artifactId>
             <configuration>
               <doclint>none</doclint>
+              <!-- On the module path the Java client could not see the internals of Vert.x, which its jar contains. -->
+              <legacyMode>true</legacyMode>
               <quiet>true</quiet>
               <detectOfflineLinks>false</detectOfflineLinks>
               <!-- Without generated code. -->
