@@ -231,6 +231,8 @@ class AllCommandsTest {
             Command command = by(pick(USERS), command());
             if (!(apply(by("root", Tester.readDelegation(wanted)), null) instanceof Reply.Leases granted)) {
                 apply(command, null);
+                // Nothing is delegated until a large restore is written.
+                apply(new Command.Reclaim(8, 0, true), null);
                 continue;
             }
             FilePath top = realPath(wanted);
