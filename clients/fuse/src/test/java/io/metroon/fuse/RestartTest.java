@@ -77,6 +77,25 @@ class RestartTest {
         }
     }
 
+    @Test
+    void aCrashWhileTheMountLooksForADirectory_leavesNoCountThatTheKernelLacks() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            long directory = Operations.ROOT + here.kernel.stat(ROOT, "d").inode();
+            here.catchUp();
+            Operations<Caller> crashing = here.operations();
+            here.network.hold();
+            var lookup = CompletableFuture.runAsync(() -> crashing.lookup(ROOT, directory, "..".getBytes(UTF_8)));
+            await().atMost(Duration.ofMinutes(1)).until(here.network::holds);
+
+            here.restart(true, here.network::release);
+
+            await().atMost(Duration.ofMinutes(1)).until(lookup::isDone);
+            here.kernel.forget();
+            assertThat(here.volume.cache.inherited()).isEmpty();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"false, false", "true, false", "false, true", "true, true"})
     @Tag("mount")

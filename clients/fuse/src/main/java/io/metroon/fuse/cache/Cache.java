@@ -335,10 +335,33 @@ public final class Cache {
         return link != null && link.node.lookedUp.isAfter(sinceNanos) ? handOut(link) : null;
     }
 
-    /** Hands out the node with an id, as one that no name leads to; null if there is none. */
-    public synchronized @Nullable Found find(long id) {
+    /** Hands out a pinned node, as one that no name leads to. */
+    public synchronized Found handOut(Node pinned) {
+        return handOut(pinned, false);
+    }
+
+    /** Keeps the node with an id in the table until {@link #unpin}; null if there is none. */
+    public synchronized @Nullable Node pin(long id) {
         Node node = table.byId(id);
-        return node == null ? null : handOut(node, false);
+        if (node != null) {
+            node.pins++;
+        }
+        return node;
+    }
+
+    /** Takes the answer to a lookup, and pins its node. */
+    public synchronized Node pin(Node directory, Octets name, Stat stat, Ticket ticket) {
+        Node node = seen(directory, name, stat, ticket);
+        node.pins++;
+        node.evicted = false;
+        return node;
+    }
+
+    public synchronized void unpin(Node node) {
+        node.pins--;
+        if (node != table.root) {
+            table.dropIfUnused(node);
+        }
     }
 
     private Found handOut(Link link) {

@@ -34,6 +34,9 @@ public final class Node {
     /** How often the kernel has got it, less what it has forgotten. */
     long lookups;
 
+    /** How many searches of the mount itself keep it in the table. No kernel would forget those after a crash, so they are not recorded. */
+    int pins;
+
     /** Of its record in {@link NodeRecords}; 0 for none. */
     int slot;
 
@@ -129,6 +132,10 @@ public final class Node {
         this.snapshot = snapshot;
         this.stat = stat;
         inode = stat.inode();
+    }
+
+    boolean isInUse() {
+        return lookups > 0 || pins > 0;
     }
 
     public boolean isLive() {

@@ -175,7 +175,7 @@ public final class NodeTable {
     void unlink(Link link, Fate fate) {
         Node node = link.node;
         boolean last = node.links.size() == 1;
-        MetroonPath path = last && node.lookups > 0 ? pathOrRoot(node) : rootPath;
+        MetroonPath path = last && node.isInUse() ? pathOrRoot(node) : rootPath;
         detach(link);
         if (last) {
             setStray(node, path, fate);
@@ -223,7 +223,7 @@ public final class NodeTable {
 
     /** Drops a node that nothing needs, if it is evicted or can't be found again. False if it stays. */
     boolean dropIfUnused(Node node) {
-        boolean unused = node.lookups == 0 && node.children == null && (node.evicted || node.links.isEmpty());
+        boolean unused = !node.isInUse() && node.children == null && (node.evicted || node.links.isEmpty());
         if (!unused || !byId.remove(node.id, node)) {
             return false;
         }

@@ -7,13 +7,14 @@ import io.metroon.client.Stat;
 import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
-import io.metroon.fuse.cache.Cache.Found;
+import io.metroon.fuse.cache.Cache.Ticket;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.Delegated;
 import io.metroon.fuse.plain.Guard;
 import io.metroon.fuse.plain.Remote;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -38,8 +39,8 @@ public final class DelegatedRemote extends Remote implements Delegated {
     }
 
     @Override
-    public Found find(Guard guard, Node parent, Octets name) {
-        return delegations.reading(parent, name, () -> super.find(guard, parent, name));
+    protected <T> T lookUp(Guard guard, Node parent, Octets name, BiFunction<Stat, Ticket, T> take) {
+        return delegations.reading(parent, name, () -> super.lookUp(guard, parent, name, take));
     }
 
     @Override

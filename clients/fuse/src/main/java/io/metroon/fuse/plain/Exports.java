@@ -3,9 +3,7 @@ package io.metroon.fuse.plain;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Search;
-import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
-import io.metroon.fuse.cache.Cache.Found;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.cache.NodeTable;
@@ -52,10 +50,10 @@ public final class Exports extends Forwarding<Caller> {
     @Override
     public Entry lookup(Caller caller, long directory, byte[] name) {
         if (Arrays.equals(name, ITSELF)) {
-            return inodes.entry(find(directory));
+            return entry(directory);
         }
         if (Arrays.equals(name, PARENT)) {
-            return inodes.entry(find(parentOf(directory)));
+            return entry(parentOf(directory));
         }
         return super.lookup(caller, placed(directory), name);
     }
@@ -95,7 +93,7 @@ public final class Exports extends Forwarding<Caller> {
         Node node = cache.node(id);
         if (node.maybeMisplaced && !cache.isGone(node)) {
             try {
-                cache.forget(find(id).node().id, 1);
+                cache.unpin(find(id));
             } catch (ErrnoException failed) {
                 // A refusal is left to the request.
                 if (failed.errno() == Errno.EIO || failed.errno() == Errno.EINTR) {
@@ -107,31 +105,40 @@ public final class Exports extends Forwarding<Caller> {
         return id;
     }
 
+    private Entry entry(long id) {
+        Node node = find(id);
+        try {
+            return inodes.entry(cache.handOut(node));
+        } finally {
+            cache.unpin(node);
+        }
+    }
+
     private long parentOf(long id) {
-        Node directory = find(id).node();
+        Node directory = find(id);
         try {
             if (id != ROOT && cache.above(directory).isEmpty()) {
                 // It has moved into a directory that the cache doesn't know.
-                cache.forget(search(id).node().id, 1);
+                cache.unpin(search(id));
             }
             List<Link> above = cache.above(directory);
             return above.isEmpty() ? ROOT : above.get(0).directory.id;
         } finally {
-            cache.forget(id, 1);
+            cache.unpin(directory);
         }
     }
 
-    /** Hands out a node whose place the cluster has confirmed: ESTALE if it has none. */
-    private Found find(long id) {
-        Found known = cache.find(id);
+    /** Pins a node whose place the cluster has confirmed: ESTALE if it has none. */
+    private Node find(long id) {
+        Node known = cache.pin(id);
         if (known == null) {
             return search(id);
         }
         try {
-            Stat stat = remote.refresh(Guard.NONE, known.node());
-            return new Found(known.node(), stat, false, cache.isFresh(known.node()));
+            remote.refresh(Guard.NONE, known);
+            return known;
         } catch (ErrnoException failed) {
-            cache.forget(id, 1);
+            cache.unpin(known);
             if (failed.errno() != Errno.ESTALE) {
                 throw failed;
             }
@@ -140,8 +147,8 @@ public final class Exports extends Forwarding<Caller> {
         }
     }
 
-    /** Hands out a live node after a search of the mounted directory: ESTALE if it is not there. */
-    public Found search(long id) {
+    /** Pins a live node after a search of the mounted directory: ESTALE if it is not there. */
+    public Node search(long id) {
         long inode = NodeTable.inodeOf(id).orElseThrow(Errno.ESTALE::exception);
         MetroonPath top = cache.path(cache.node(ROOT)).anchored(null);
         for (int searches = 0; searches < SEARCHES_MAX && remote.features.has(Feature.FIND_INODE); searches++) {
@@ -151,7 +158,7 @@ public final class Exports extends Forwarding<Caller> {
                     .orElseThrow(Errno.ESTALE::exception)
                     .path()
                     .names();
-            Optional<Found> found = walk(path.subList(top.names().size(), path.size()), id);
+            Optional<Node> found = walk(path.subList(top.names().size(), path.size()), id);
             if (found.isPresent()) {
                 return found.get();
             }
@@ -159,24 +166,24 @@ public final class Exports extends Forwarding<Caller> {
         throw Errno.ESTALE.exception();
     }
 
-    /** Lets the cache learn a path. Each node stays handed out until the next one holds it there. Empty if it doesn't end at the id. */
-    private Optional<Found> walk(List<Octets> path, long id) {
-        Found at = Objects.requireNonNull(cache.find(ROOT));
+    /** Lets the cache learn a path. Each node stays pinned until the next one holds it there. Empty if it doesn't end at the id. */
+    private Optional<Node> walk(List<Octets> path, long id) {
+        Node at = Objects.requireNonNull(cache.pin(ROOT));
         for (Octets name : path) {
-            Node directory = at.node();
+            Node directory = at;
             try {
-                at = remote.find(Guard.NONE, directory, name);
+                at = remote.pin(directory, name);
             } catch (ErrnoException failed) {
                 if (List.of(Errno.ENOENT, Errno.ENOTDIR, Errno.ESTALE).contains(failed.errno())) {
                     return Optional.empty();
                 }
                 throw failed;
             } finally {
-                cache.forget(directory.id, 1);
+                cache.unpin(directory);
             }
         }
-        if (at.node().id != id) {
-            cache.forget(at.node().id, 1);
+        if (at.id != id) {
+            cache.unpin(at);
             return Optional.empty();
         }
         return Optional.of(at);

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
@@ -225,10 +226,19 @@ public class Remote implements Feed.OwnChanges {
 
     /** Asks the cluster for an entry, and hands it out. */
     public Found find(Guard guard, Node parent, Octets name) {
+        return lookUp(guard, parent, name, (stat, ticket) -> cache.found(parent, name, stat, ticket));
+    }
+
+    /** The same for the mount's own use: the caller must {@linkplain Cache#unpin unpin} the node. */
+    public Node pin(Node parent, Octets name) {
+        return lookUp(Guard.NONE, parent, name, (stat, ticket) -> cache.pin(parent, name, stat, ticket));
+    }
+
+    protected <T> T lookUp(Guard guard, Node parent, Octets name, BiFunction<Stat, Ticket, T> take) {
         Ticket ticket = cache.ticket();
         try {
             Outcome.Done done = statOf(guard, parent, name);
-            return cache.found(parent, name, done.entry(), ticket.answeredAt(done.revision()));
+            return take.apply(done.entry(), ticket.answeredAt(done.revision()));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.ENOENT) {
                 cache.missing(parent, name);

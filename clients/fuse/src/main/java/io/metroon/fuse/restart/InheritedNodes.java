@@ -2,7 +2,6 @@ package io.metroon.fuse.restart;
 
 import io.metroon.client.Octets;
 import io.metroon.fuse.cache.Cache;
-import io.metroon.fuse.cache.Cache.Found;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.NodeRecords.Inherited;
 import io.metroon.fuse.cache.NodeRecords.Name;
@@ -11,7 +10,6 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.plain.Exports;
-import io.metroon.fuse.plain.Guard;
 import io.metroon.fuse.plain.Remote;
 import java.util.HashSet;
 import java.util.List;
@@ -39,7 +37,7 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
         }
         for (Name name : node.names()) {
             find(name.directory(), false, visited);
-            if (leadsTo(id, () -> remote.find(Guard.NONE, cache.node(name.directory()), name.name()))) {
+            if (leadsTo(id, () -> remote.pin(cache.node(name.directory()), name.name()))) {
                 return;
             }
         }
@@ -52,11 +50,11 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
         }
     }
 
-    private boolean leadsTo(long id, Supplier<Found> lookup) {
+    private boolean leadsTo(long id, Supplier<Node> pinned) {
         try {
-            long found = lookup.get().node().id;
-            cache.forget(found, 1);
-            return found == id;
+            Node found = pinned.get();
+            cache.unpin(found);
+            return found.id == id;
         } catch (ErrnoException failed) {
             if (isTransient(failed)) {
                 throw failed;
