@@ -162,6 +162,16 @@ final class TreeCopyTest {
         assertThat(metroon.send("HEAD", "/dav/c/sub/f").status()).isEqualTo(404);
     }
 
+    @Test
+    void aCopyOfAFile_asksTheOtherNodesOnlyForItsCheck() {
+        int before = metroon.service.linearizableReads();
+
+        assertThat(metroon.send("COPY", "/dav/d/sub/f", "Destination", "/dav/c").status())
+                .isEqualTo(201);
+
+        assertThat(metroon.service.linearizableReads() - before).isEqualTo(1);
+    }
+
     // ---- retries ----
 
     private Answer keyedCopy() {

@@ -61,60 +61,61 @@ final class TreeCopy {
     }
 
     Future<Response> run(boolean overwrite) {
-        return infinite
-                ? sourceInode().compose(source -> run(overwrite, source))
-                : run(overwrite, OptionalLong.empty());
+        Command copy = new Command.Copy(from, true, to, overwrite);
+        if (!overwrite && !infinite) {
+            return call.execute(copy, Buffer.buffer(), guard)
+                    .compose(answer -> finish(answer, false, OptionalLong.empty()));
+        }
+        Query check = new Query.CheckCopy(from, to, overwrite, infinite);
+        return call.query(check, new ReadMode.Linearizable(), call.timeout()).compose(checked -> {
+            // This node has applied the revision of the check, so the read needs no other node.
+            Future<OptionalLong> before = infinite
+                    ? sourceInode(new ReadMode.AtLeast(checked.revision()))
+                    : Future.succeededFuture(OptionalLong.empty());
+            return before.compose(source -> first(copy, checked).compose(answer -> finish(answer, overwrite, source)));
+        });
     }
 
     /** The walk goes by paths, and so doesn't notice that another directory has taken the name of the source. */
-    private Future<OptionalLong> sourceInode() {
-        return call.query(new Query.GetStat(from, true, false), new ReadMode.Linearizable(), call.timeout())
+    private Future<OptionalLong> sourceInode(ReadMode mode) {
+        return call.query(new Query.GetStat(from, true, false), mode, call.timeout())
                 .map(answer -> answer.reply() instanceof Reply.Stated found
                         ? OptionalLong.of(found.stat().inode())
                         : OptionalLong.empty());
     }
 
-    private Future<Response> run(boolean overwrite, OptionalLong source) {
-        return first(overwrite).compose(answer -> {
-            RevisionedReply copy = ofCopy(answer);
-            if (overwrite && copy.reply() instanceof Refusal taken && taken.code() == ErrorCode.EEXIST) {
-                // Another request has made it since the check.
-                throw HttpErrors.refusedAs(Status.CONFLICT, taken, answer.revision());
-            }
-            Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(copy, from);
-            // The fingerprint of a key has no headers.
-            if (!stated.stat().path().equals(to)) {
-                Refusal reused = new Refusal(
-                        ErrorCode.EKEYREUSED, "the idempotency key was used with another Destination", null);
-                throw HttpErrors.refused(reused, answer.revision(), List.of());
-            }
-            boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
-            Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
-                    ? new Members(stated.stat(), answer).copyFrom(source)
-                    : Future.succeededFuture();
-            return below.map(done -> result(replaced).at(answer));
-        });
+    private Future<Response> finish(RevisionedReply answer, boolean overwrite, OptionalLong source) {
+        RevisionedReply copy = ofCopy(answer);
+        if (overwrite && copy.reply() instanceof Refusal taken && taken.code() == ErrorCode.EEXIST) {
+            // Another request has made it since the check.
+            throw HttpErrors.refusedAs(Status.CONFLICT, taken, answer.revision());
+        }
+        Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(copy, from);
+        // The fingerprint of a key has no headers.
+        if (!stated.stat().path().equals(to)) {
+            Refusal reused =
+                    new Refusal(ErrorCode.EKEYREUSED, "the idempotency key was used with another Destination", null);
+            throw HttpErrors.refused(reused, answer.revision(), List.of());
+        }
+        boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
+        Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
+                ? new Members(stated.stat(), answer).copyFrom(source)
+                : Future.succeededFuture();
+        return below.map(done -> result(replaced).at(answer));
     }
 
     /**
      * Copies the entry itself. A destination that is a directory or of another type is deleted (RFC 4918, 9.8.4) in the same
      * command, so that a refusal leaves it, and the idempotency key covers both.
      */
-    private Future<RevisionedReply> first(boolean overwrite) {
-        Command copy = new Command.Copy(from, true, to, overwrite);
-        if (!overwrite && !infinite) {
-            return call.execute(copy, Buffer.buffer(), guard);
+    private Future<RevisionedReply> first(Command copy, RevisionedReply checked) {
+        if (checked.reply() instanceof Refusal) {
+            return firstAnswerOr(checked, copy);
         }
-        Query check = new Query.CheckCopy(from, to, overwrite, infinite);
-        return call.query(check, new ReadMode.Linearizable(), call.timeout()).compose(checked -> {
-            if (checked.reply() instanceof Refusal) {
-                return firstAnswerOr(checked, copy);
-            }
-            Command command = checked.reply() instanceof Reply.Stated
-                    ? new Command.Transaction(List.of(new Command.Delete(to, true, false, Condition.NONE), copy))
-                    : copy;
-            return call.execute(command, Buffer.buffer(), guard);
-        });
+        Command command = checked.reply() instanceof Reply.Stated
+                ? new Command.Transaction(List.of(new Command.Delete(to, true, false, Condition.NONE), copy))
+                : copy;
+        return call.execute(command, Buffer.buffer(), guard);
     }
 
     /**
@@ -161,7 +162,7 @@ final class TreeCopy {
 
         Future<Void> copyFrom(OptionalLong source) {
             return AsyncLoop.whileTrue(() -> walk.next().compose(this::copy))
-                    .compose(walked -> sourceInode())
+                    .compose(walked -> sourceInode(new ReadMode.Linearizable()))
                     .map(now -> {
                         if (!now.equals(source)) {
                             failures.putIfAbsent(
