@@ -280,7 +280,11 @@ public final class IdempotencyTable {
         firstExpiryMillis = Math.min(firstExpiryMillis, row.expiryMillis());
     }
 
-    /** Large replies together get as many bytes as a full table of small ones. Their keys stay, so that no retry is executed. */
+    /**
+     * Large replies together get as many bytes as a full table of small ones. Their keys stay, so that no retry is executed.
+     *
+     * <p>The entry's budget doesn't count this work. Its replies bound it: an entry drops at most one for each 2 KiB that it stores.
+     */
     private void dropLargeReplies() {
         while (large.bytes() > (long) limits.idempotencyKeysMax() * LargeReplies.SMALL_BYTES_MAX) {
             ReplyKey.Large oldest = large.next();
