@@ -48,8 +48,6 @@ public final class DirectoryRestore {
     private static final int BATCH_OPERATIONS_MAX = 500;
     private static final long BATCH_BYTES_MAX = 512 << 10;
     private static final int OTHERS_READ = 0004;
-    private static final String PROPERTY_PREFIX = HiddenAttributes.PREFIX + "dav.";
-    private static final String UPLOAD_MARK = HiddenAttributes.PREFIX + "s3.upload";
 
     private final ArchivedState state;
     private final StateReader past;
@@ -197,7 +195,7 @@ public final class DirectoryRestore {
 
     /** No client can set the mark, without which a copy could not be completed or aborted, and would never expire. */
     private static boolean isUpload(Reply.Entry entry) {
-        return entry.stat().xattrs().containsKey(UPLOAD_MARK)
+        return entry.stat().xattrs().containsKey(ObjectKey.UPLOAD_XATTR)
                 && entry.name().toString().startsWith(ObjectKey.UPLOAD_PREFIX);
     }
 
@@ -326,8 +324,9 @@ public final class DirectoryRestore {
     }
 
     private void count(Set<String> xattrs) {
-        properties +=
-                xattrs.stream().filter(name -> name.startsWith(PROPERTY_PREFIX)).count();
+        properties += xattrs.stream()
+                .filter(name -> name.startsWith(HiddenAttributes.DAV_PREFIX))
+                .count();
         objects += xattrs.contains(ObjectInfo.XATTR) || xattrs.stream().anyMatch(ObjectSetting::isStoredIn) ? 1 : 0;
         withheld += xattrs.contains(ObjectAcl.WITHHELD_MARK) ? 1 : 0;
     }

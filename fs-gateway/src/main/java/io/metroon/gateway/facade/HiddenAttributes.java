@@ -8,6 +8,9 @@ public final class HiddenAttributes {
     /** Prefix of their names. */
     public static final String PREFIX = "metroon.";
 
+    /** Prefix of those that hold WebDAV's dead properties. */
+    public static final String DAV_PREFIX = PREFIX + "dav.";
+
     private HiddenAttributes() {}
 
     /** Whether an attribute with this name is hidden. */

@@ -18,7 +18,7 @@ import java.util.Map;
  * self-contained XML.
  */
 final class DeadProperties {
-    private static final String PREFIX = HiddenAttributes.PREFIX + "dav.";
+    private static final String PREFIX = HiddenAttributes.DAV_PREFIX;
 
     private DeadProperties() {}
 

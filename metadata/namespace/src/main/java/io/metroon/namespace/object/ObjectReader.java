@@ -287,7 +287,7 @@ public record ObjectReader(VisibleTree tree, int level, KnownTops tops) {
                 ? ""
                 : new ObjectKey(directory, bucketDepth, true).below(bucketDepth);
         String key = above
-                + ObjectKey.text(Objects.requireNonNull(stat.xattrs().get(Uploads.XATTR)))
+                + ObjectKey.text(Objects.requireNonNull(stat.xattrs().get(ObjectKey.UPLOAD_XATTR)))
                         .substring(Long.BYTES);
         // Nothing sets the access time after the creation.
         return new ObjectEntry(

@@ -47,9 +47,6 @@ import org.jspecify.annotations.Nullable;
 public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
     public static final long LIFE_MILLIS = Duration.ofDays(7).toMillis();
 
-    /** Holds the time of expiry, and the key below the upload's parent. */
-    static final String XATTR = "metroon.s3.upload";
-
     private static final long RETRY_MILLIS = Duration.ofHours(1).toMillis();
     private static final int PARTS_MAX = 10_000;
     private static final int EXPIRED_MAX = 100;
@@ -70,7 +67,7 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
                     && after.hasXattrs
                     && tree.has(Feature.RETURNED_UPLOADS)
                     && ObjectKey.text(Checks.requireName(to)).startsWith(ObjectKey.UPLOAD_PREFIX)) {
-                byte[] upload = tree.xattrsAfter(after).getOrDefault(XATTR, new byte[0]);
+                byte[] upload = tree.xattrsAfter(after).getOrDefault(ObjectKey.UPLOAD_XATTR, new byte[0]);
                 if (upload.length > Long.BYTES) {
                     tree.rows().mark(new Expiry(ByteWriter.int64At(upload, 0), after.number()));
                 }
@@ -111,7 +108,7 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
         Attributes attributes = ObjectRules.attributes(
                 0700,
                 Map.of(
-                        XATTR,
+                        ObjectKey.UPLOAD_XATTR,
                         new ByteWriter(64)
                                 .int64(expiry)
                                 .raw(ObjectKey.bytes(begin.key().below(depth)))
@@ -155,7 +152,7 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
     void abort(FilePath path) {
         Inode directory = open(path);
         long expiry =
-                ByteWriter.int64At(Objects.requireNonNull(tree.xattrs(directory).get(XATTR)), 0);
+                ByteWriter.int64At(Objects.requireNonNull(tree.xattrs(directory).get(ObjectKey.UPLOAD_XATTR)), 0);
         Principal caller = tree.principal();
         if (tree.has(Feature.SHARED_OBJECTS)
                 && !tree.permissions().isOwner(directory)
@@ -183,7 +180,7 @@ public record Uploads(Tree tree, LockRules locks, DeleteHandler deletes) {
     static boolean isUpload(FilePath path, Map<String, byte[]> xattrs) {
         return !path.isRoot()
                 && path.name().toString().startsWith(ObjectKey.UPLOAD_PREFIX)
-                && xattrs.getOrDefault(XATTR, new byte[0]).length > Long.BYTES;
+                && xattrs.getOrDefault(ObjectKey.UPLOAD_XATTR, new byte[0]).length > Long.BYTES;
     }
 
     /** The entries of a directory that are named as uploads. */

@@ -29,6 +29,9 @@ public record ObjectKey(FilePath path, int bucketDepth, boolean directory, long 
     /** The names of the directories that hold the parts of multipart uploads begin with this. */
     public static final String UPLOAD_PREFIX = ".s3-upload-";
 
+    /** The hidden attribute of such a directory. It holds the time of expiry, and the key below the upload's parent. */
+    public static final String UPLOAD_XATTR = "metroon.s3.upload";
+
     /** The depth of the upload's directory below the bucket, and the part that the sender has drawn. */
     private static final Pattern UPLOAD_ID = Pattern.compile("(0|[1-9]\\d{0,3})\\.([0-9a-f]{32})");
 
