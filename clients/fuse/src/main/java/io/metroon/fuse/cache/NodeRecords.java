@@ -27,6 +27,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only a node in a snapshot has the optional part, since its id says nothing.
  *
+ * <p>A lookup is counted before its reply, so a crash can leave a count too high for each request in progress. That only keeps the node
+ * until the unmount. One too low would take a node that the kernel still uses.
+ *
  * <p>A process can end before it has told the kernel of another client's move, or while a walk that passed the old name is on its way. So a
  * record keeps such a former name until no walk can use it. The next process drops it too, and takes the node for one that has moved.
  */

@@ -27,8 +27,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The nodes and their names, from which paths are made. A node stays while the kernel knows it or a name below it is
- * known, and after that until it is evicted or loses its last name. Counts the heap that all this takes. Not thread-safe.
+ * The nodes and their names, from which paths are made. A node stays while the kernel knows it, a search has pinned it or a name below
+ * it is known, and after that until it is evicted or loses its last name. Counts the heap that all this takes. Not thread-safe.
  *
  * <p>The kernel puts a node's id into file handles, which outlive the node and the mount. So the id of a live entry follows from its inode
  * number. Snapshots repeat these numbers, so the ids of their entries are counted up from a random one.
