@@ -20,7 +20,10 @@ public record SystemCall(int pid, List<String> words) {
     private static final int LOOKS_MAX = 10;
 
     private static final long FIRST_PAUSE_NANOS = 10_000;
+    private static final int STACK_WORD = 7;
+    private static final int O_ACCMODE = 03;
     private static final int O_CREAT = 0100;
+    private static final int O_PATH = 010000000;
 
     /** O_WRONLY, O_RDWR, O_CREAT and O_TRUNC. */
     private static final int O_CHANGING = 01103;
@@ -34,6 +37,13 @@ public record SystemCall(int pid, List<String> words) {
 
     /** By number, on this processor. */
     private static final Map<String, Kind> KINDS = kinds(System.getProperty("os.arch", ""));
+
+    public SystemCall {
+        // The calls of a 32-bit program have other numbers.
+        if (!words.isEmpty() && words.get(STACK_WORD).length() <= "0xffffffff".length()) {
+            words = List.of();
+        }
+    }
 
     /** What a call does with a name that it looks up. */
     public enum Intent {
@@ -124,14 +134,11 @@ public record SystemCall(int pid, List<String> words) {
         if (kind == null) {
             return Intent.USES;
         }
-        if ((kind == Kind.OPEN || kind == Kind.OPENAT) && (argument(kind.newPath + 1) & O_CHANGING) == 0) {
-            return Intent.READS;
-        }
         Intent atItsEnd = switch (kind) {
             case STAT -> Intent.EXAMINES;
             case CHOWN -> Intent.USES;
             case EXEC -> Intent.READS;
-            case OPEN, OPENAT -> (argument(kind.newPath + 1) & O_CREAT) == 0 ? Intent.USES : Intent.CREATES;
+            case OPEN, OPENAT -> ofOpen(argument(kind.newPath + 1));
             case MKDIR, MKDIRAT, SYMLINKAT, LINK, LINKAT -> Intent.CREATES;
             case RENAME, RENAMEAT -> Intent.REPLACES;
             case RENAMEAT2 ->
@@ -141,7 +148,17 @@ public record SystemCall(int pid, List<String> words) {
                     default -> Intent.USES;
                 };
         };
-        return kind.newPath == 0 || (atItsEnd != Intent.USES && endsWith(kind, name)) ? atItsEnd : Intent.USES;
+        boolean makesName = atItsEnd == Intent.CREATES || atItsEnd == Intent.REPLACES;
+        return !makesName || endsWith(kind, name) ? atItsEnd : Intent.USES;
+    }
+
+    /** The cache answers only if a request follows that confirms the name. None follows for O_PATH, or for a create in a read-only mount. */
+    private static Intent ofOpen(long flags) {
+        if ((flags & (O_CHANGING | O_PATH)) == 0) {
+            return Intent.READS;
+        }
+        // Only a reader could open a file there, as flock(1) does.
+        return (flags & (O_CREAT | O_PATH)) == O_CREAT && (flags & O_ACCMODE) != 0 ? Intent.CREATES : Intent.USES;
     }
 
     private boolean endsWith(Kind kind, byte[] name) {

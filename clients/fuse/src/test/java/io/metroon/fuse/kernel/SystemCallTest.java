@@ -1,0 +1,40 @@
+package io.metroon.fuse.kernel;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.jna.Memory;
+import com.sun.jna.Platform;
+import com.sun.jna.Pointer;
+import io.metroon.fuse.kernel.SystemCall.Intent;
+import java.util.List;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+@EnabledOnOs(value = OS.LINUX, disabledReason = "the calls are those of Linux")
+class SystemCallTest {
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+        # the call                   | number | flags    | stack          | intent
+        open to read                 | 257 56 | 0x0      | 0x7ffd00001000 | READS
+        open to create               | 257 56 | 0x41     | 0x7ffd00001000 | CREATES
+        open of a lock file to read  | 257 56 | 0x40     | 0x7ffd00001000 | USES
+        open with O_PATH             | 257 56 | 0x210000 | 0x7ffd00001000 | USES
+        fstat                        | 5 80   | 0x0      | 0x7ffd00001000 | EXAMINES
+        open of a 32-bit program     | 5 80   | 0x0      | 0xffd01000     | USES
+        """)
+    void aCall_hasAnIntent(String call, String numbers, String flags, String stack, Intent intent) {
+        try (Memory path = new Memory(256)) {
+            path.setString(0, "d/f");
+            String address = "0x" + Long.toHexString(Pointer.nativeValue(path));
+            String number = numbers.split(" ", -1)[Platform.isIntel() ? 0 : 1];
+            List<String> words =
+                    List.of(number, "0xffffff9c", address, flags, "0x0", "0x0", "0x0", stack, "0x401000\n");
+
+            assertThat(new SystemCall((int) ProcessHandle.current().pid(), words).intent("f".getBytes(UTF_8)))
+                    .isEqualTo(intent);
+        }
+    }
+}
