@@ -396,6 +396,9 @@ final class ModelKernel implements KernelCache, Host {
             }
             require(caller, source.directory, 3);
             require(caller, target.directory, 3);
+            if (replaced != null) {
+                requireRemovable(caller, target.directory, replaced);
+            }
             walked().rename(caller, source.directory, source.bytes(), target.directory, target.bytes(), 0);
             names.remove(source);
             names.put(target, entry);

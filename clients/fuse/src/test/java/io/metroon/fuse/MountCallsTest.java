@@ -56,6 +56,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that the model doesn't draw, and what calls cost. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
@@ -403,6 +405,47 @@ class MountCallsTest {
         kernel.rename(ROOT, "d", "f");
 
         assertThat(rest.stat("/f").isDirectory()).isTrue();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRenameInAStickyDirectory_leavesAFileThatAnotherUserHasJustMade(boolean toldAfterTheLookup) {
+        kernel.mkdir(ROOT, "tmp");
+        kernel.chmod(ROOT, "tmp", 01777);
+        kernel.writeFile(NOBODY, "tmp/mine", "mine");
+        here.catchUp();
+        kernel.list(NOBODY, "tmp");
+        here.feed.hold();
+        rest.putContent("/tmp/f", bytes("theirs"));
+        if (toldAfterTheLookup) {
+            kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> {
+                here.catchUp();
+                kernel.list(ROOT, "tmp");
+            });
+        }
+
+        assertThatThrownBy(() -> kernel.rename(NOBODY, "tmp/mine", "tmp/f")).hasMessage("EPERM");
+
+        assertThat(rest.readString("/tmp/f")).isEqualTo("theirs");
+        kernel.writeFile(NOBODY, "tmp/old", "old");
+        kernel.rename(NOBODY, "tmp/mine", "tmp/free");
+        kernel.rename(NOBODY, "tmp/free", "tmp/old");
+        assertThat(rest.readString("/tmp/old")).isEqualTo("mine");
+    }
+
+    @Test
+    void anOpenThatMayCreate_findsANewFileWhereItsUserCannotCreate() {
+        kernel.mkdir(ROOT, "d");
+        kernel.chmod(ROOT, "d", 0755);
+        here.catchUp();
+        kernel.list(NOBODY, "d");
+        here.feed.hold();
+        rest.createFile("/d/log");
+        rest.setAttributes("/d/log", Attributes.NONE.mode(0666));
+
+        kernel.writeFile(NOBODY, "d/log", "line");
+
+        assertThat(rest.readString("/d/log")).isEqualTo("line");
     }
 
     @Test

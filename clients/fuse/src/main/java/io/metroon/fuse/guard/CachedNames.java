@@ -32,6 +32,7 @@ final class CachedNames {
     private final Cache cache;
     private final Reasons reasons;
     private final Host host;
+    private final KernelChecks checks;
     private final NamesAhead namesAhead;
 
     private volatile @Nullable Made lastMade;
@@ -56,7 +57,8 @@ final class CachedNames {
         SHOWN
     }
 
-    CachedNames(Inodes inodes, Reasons reasons, Host host) {
+    CachedNames(Inodes inodes, Reasons reasons, KernelChecks checks, Host host) {
+        this.checks = checks;
         this.reasons = reasons;
         this.host = host;
         cache = inodes.cache();
@@ -100,6 +102,10 @@ final class CachedNames {
             }
         } else if (unknown && !delegated && intent == Intent.CREATES && createsAnother(caller, parent)) {
             throw Errno.ENOENT.exception();
+        }
+        if (intent == Intent.CREATES && !createsAnother(caller, parent) && checks.refusesCreate(caller, parent)) {
+            // No create would follow and find out that the name exists.
+            intent = Intent.USES;
         }
         Known known = known(caller, parent, name);
         Reason reason = known == Known.NOTHING ? Reason.ASK : reasons.of(need(intent, known), parent);

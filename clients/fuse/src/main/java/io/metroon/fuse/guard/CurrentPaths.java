@@ -94,7 +94,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         this.limit = limit;
         this.reasons = reasons;
         this.identity = identity;
-        names = new CachedNames(inodes, reasons, host);
+        names = new CachedNames(inodes, reasons, checks, host);
         this.files = files;
         this.inodes = inodes;
         this.checks = checks;
@@ -336,10 +336,23 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     @Override
     public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
-        resolving(
-                caller,
-                List.of(end(directory, name), end(toDirectory, toName)),
-                returning(request -> next.rename(request, directory, name, toDirectory, toName, flags)));
+        End target = end(toDirectory, toName);
+        arriving(caller, List.of(end(directory, name), target), Need.CURRENT, (request, walk) -> {
+            boolean unchecked = (flags & (FileSystem.RENAME_NOREPLACE | FileSystem.RENAME_EXCHANGE)) == 0
+                    && checks.mustNotReplace(caller, target.node(), FileSystem.name(toName), walk.maybeSecond());
+            try {
+                next.rename(
+                        request,
+                        directory,
+                        name,
+                        toDirectory,
+                        toName,
+                        unchecked ? flags | FileSystem.RENAME_NOREPLACE : flags);
+            } catch (ErrnoException failed) {
+                throw unchecked && failed.errno() == Errno.EEXIST ? Errno.ESTALE.exception() : failed;
+            }
+            return target;
+        });
     }
 
     @Override

@@ -42,6 +42,7 @@ import java.util.function.Predicate;
 public record KernelChecks(
         Cache cache, Remote remote, Reasons reasons, Owners owners, KernelCache kernel, boolean checksRights) {
     private static final int READ = 4;
+    private static final int WRITE = 2;
     private static final int SEARCH = 1;
 
     private static final int BATCH_MAX = 500;
@@ -120,6 +121,26 @@ public record KernelChecks(
         return concern(caller)
                 && ((end.removed() != null && (end.node().stat.mode() & Stats.STICKY) != 0)
                         || cache.way(end.node()).stream().anyMatch(node -> !allows(caller, end, node)));
+    }
+
+    boolean refusesCreate(Caller caller, Node directory) {
+        return concern(caller) && !owners.allows(caller, directory.stat, WRITE);
+    }
+
+    /**
+     * Whether a rename must not replace what has a name: in a sticky directory, the kernel has checked only an entry that it has found. Unless it
+     * has just asked for that entry, it can't have passed one of another user.
+     */
+    boolean mustNotReplace(Caller caller, Node directory, Octets name, boolean walkedAgain) {
+        if (!concern(caller) || (directory.stat.mode() & Stats.STICKY) == 0 || owns(caller, directory)) {
+            return false;
+        }
+        Node entry = cache.child(directory, name);
+        return entry == null || !(walkedAgain || owns(caller, entry));
+    }
+
+    private boolean owns(Caller caller, Node node) {
+        return caller.uid() == owners.idOrUnknown(true, node.stat.owner());
     }
 
     private boolean allows(Caller caller, End end, Node passed) {

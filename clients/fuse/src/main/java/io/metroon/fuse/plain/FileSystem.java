@@ -51,7 +51,7 @@ public record FileSystem(
         implements Operations<Request> {
     public static final int NAME_BYTES_MAX = 255;
     public static final int RENAME_NOREPLACE = 1;
-    private static final int RENAME_EXCHANGE = 2;
+    public static final int RENAME_EXCHANGE = 2;
     private static final int RENAME_WHITEOUT = 4;
     private static final int REPLACEMENTS_MAX = 64;
     private static final int WRITE = 2;
