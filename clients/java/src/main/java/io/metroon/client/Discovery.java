@@ -1,13 +1,18 @@
 package io.metroon.client;
 
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +23,7 @@ final class Discovery {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);
     private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Pattern LOOPBACK = Pattern.compile("localhost|127\\.[\\d.]+|\\[[0:]+1]");
 
     private final Transport transport;
     private final Endpoints endpoints;
@@ -82,7 +88,29 @@ final class Discovery {
             nodes.add(uri);
             leader = cluster.leader().filter(node.id()::equals).isPresent() ? uri : leader;
         }
+        if (areElsewhere(nodes)) {
+            return true;
+        }
         endpoints.learned(nodes, leader);
         return leader != null;
+    }
+
+    /** Whether these are loopback addresses of another machine, behind a tunnel or a proxy. Here another cluster may have them. */
+    private boolean areElsewhere(List<URI> nodes) {
+        Set<Integer> ports = nodes.stream()
+                .filter(node -> LOOPBACK.matcher(String.valueOf(node.getHost())).matches())
+                .map(Connections::port)
+                .collect(Collectors.toSet());
+        return !ports.isEmpty()
+                && endpoints.configured().stream()
+                        .noneMatch(given -> ports.contains(Connections.port(given)) && isThisMachine(given));
+    }
+
+    private static boolean isThisMachine(URI endpoint) {
+        try {
+            return InetAddress.getByName(endpoint.getHost()).isLoopbackAddress();
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
     }
 }

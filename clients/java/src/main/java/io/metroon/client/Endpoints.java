@@ -3,6 +3,7 @@ package io.metroon.client;
 import java.net.URI;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -17,9 +18,17 @@ final class Endpoints {
     private static final long REST_NANOS_MIN = 50_000_000L;
     private static final long REST_NANOS_MAX = 1_000_000_000L;
 
+    /** A firewall may keep the client from all but its proxy, and then each attempt waits for its connection in vain. */
+    private static final long UNREACHED_NANOS = 60_000_000_000L;
+
     private final Routing routing;
     private final List<URI> configured;
     private final Map<URI, Rest> resting = new HashMap<>();
+    private final Set<URI> reached = new HashSet<>();
+
+    /** Until when a discovered node that has failed and never answered is not preferred as the leader. */
+    private final Map<URI, Long> unreached = new HashMap<>();
+
     private List<URI> known;
     private List<URI> discovered = List.of();
     private @Nullable URI leader;
@@ -72,7 +81,7 @@ final class Endpoints {
 
     /** The best endpoint now. If all of them are resting, the one that is available first. */
     synchronized Choice next(long nowNanos) {
-        URI best = preferred();
+        URI best = preferred(nowNanos);
         long bestWait = wait(best, nowNanos);
         for (int i = 0; i < known.size() && bestWait > 0; i++) {
             URI other = known.get((turn + i) % known.size());
@@ -85,8 +94,8 @@ final class Endpoints {
         return new Choice(best, bestWait);
     }
 
-    private URI preferred() {
-        if (routing == Routing.LEADER && leader != null) {
+    private URI preferred(long nowNanos) {
+        if (routing == Routing.LEADER && leader != null && !isUnreached(leader, nowNanos)) {
             return leader;
         }
         URI inTurn = known.get(turn % known.size());
@@ -94,6 +103,11 @@ final class Endpoints {
             turn = (turn + 1) % known.size();
         }
         return inTurn;
+    }
+
+    private boolean isUnreached(URI endpoint, long nowNanos) {
+        Long until = unreached.get(endpoint);
+        return until != null && until - nowNanos > 0;
     }
 
     private long wait(URI endpoint, long nowNanos) {
@@ -104,6 +118,9 @@ final class Endpoints {
     /** Records a reply. While no leader is known, calls stay with this endpoint. */
     synchronized void answered(URI endpoint) {
         resting.remove(endpoint);
+        if (reached.add(endpoint)) {
+            unreached.remove(endpoint);
+        }
         if (routing == Routing.LEADER) {
             turn = Math.max(0, known.indexOf(endpoint));
         }
@@ -115,6 +132,9 @@ final class Endpoints {
         int failures = before == null ? 0 : before.failures + 1;
         long rest = Math.min(REST_NANOS_MAX, REST_NANOS_MIN << Math.min(failures, 5));
         resting.put(endpoint, new Rest(nowNanos + rest, failures));
+        if (!reached.contains(endpoint) && !configured.contains(endpoint)) {
+            unreached.put(endpoint, nowNanos + UNREACHED_NANOS);
+        }
     }
 
     /** Lets an endpoint rest until a time that it asked for. */
@@ -129,7 +149,13 @@ final class Endpoints {
         known = List.copyOf(all);
         discovered = List.copyOf(nodes);
         resting.keySet().retainAll(all);
+        reached.retainAll(all);
+        unreached.keySet().retainAll(all);
         leader = leading;
+    }
+
+    List<URI> configured() {
+        return configured;
     }
 
     synchronized List<URI> discovered() {

@@ -46,7 +46,14 @@ record HttpReply(
 
     /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. WebHDFS says so with 403. */
     boolean nothingHappened() {
-        return status == 503 || status == 429 || (status == 403 && retryAfterMillis >= 0 && WebHdfs.isStandby(this));
+        return isOwn503() || status == 429 || (status == 403 && retryAfterMillis >= 0 && WebHdfs.isStandby(this));
+    }
+
+    /** A proxy may also answer 503 when it has lost the reply to a change, as Envoy does. It names neither a pause nor a code. */
+    private boolean isOwn503() {
+        return status == 503
+                && (retryAfterMillis >= 0
+                        || OperationReply.of(this).body().problem().code() != null);
     }
 
     /** Whether nothing changed, but this node prepares the request: any other would begin anew. */
@@ -77,8 +84,8 @@ record HttpReply(
         };
     }
 
-    /** Whether the server does not know if the change took effect. */
+    /** Whether the server, or a proxy before it, does not know if the change took effect. Cloudflare says so from 520 on. */
     boolean unknown() {
-        return status == 500 || status == 502 || status == 504;
+        return status == 500 || status == 502 || (status == 503 && !isOwn503()) || status == 504 || status >= 520;
     }
 }

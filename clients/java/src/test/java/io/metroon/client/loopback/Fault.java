@@ -6,6 +6,8 @@ public enum Fault {
     UNAVAILABLE,
     /** Replies 503 with {@link LoopbackNode#retryAfter Retry-After} without executing the request. */
     UNAVAILABLE_FOR_A_WHILE,
+    /** Executes the request, then replies 503 in plain text, as Envoy does when a node closes the connection. */
+    PROXY_LOST_REPLY,
     /** Replies 504 without executing the request. */
     TIMEOUT_BEFORE,
     /** Executes the request, then replies 504. */
@@ -22,6 +24,6 @@ public enum Fault {
     HANG_AFTER;
 
     boolean acts() {
-        return this == TIMEOUT_AFTER || this == DROP_AFTER || this == HANG_AFTER;
+        return this == PROXY_LOST_REPLY || this == TIMEOUT_AFTER || this == DROP_AFTER || this == HANG_AFTER;
     }
 }

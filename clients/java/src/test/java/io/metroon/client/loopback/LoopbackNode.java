@@ -25,6 +25,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import org.jspecify.annotations.Nullable;
 
 /** A node of the cluster: the JDK's HTTP server with a queue of faults. */
 public final class LoopbackNode {
@@ -44,6 +45,7 @@ public final class LoopbackNode {
     private volatile byte[] backup = {};
     private volatile Duration backupPreparation = Duration.ZERO;
     private volatile boolean rangesIgnored;
+    private volatile @Nullable LoopbackCluster named;
 
     LoopbackNode(LoopbackCluster cluster, int id) {
         this.cluster = cluster;
@@ -107,6 +109,11 @@ public final class LoopbackNode {
         rangesIgnored = true;
     }
 
+    /** Tells the addresses of other nodes as those of its cluster, as they seem at the far end of a tunnel. */
+    public void nameNodesOf(LoopbackCluster other) {
+        named = other;
+    }
+
     /** Refuses connections from now on. */
     public void stop() {
         stopping.countDown();
@@ -148,6 +155,7 @@ public final class LoopbackNode {
                 exchange.getResponseHeaders().set("Retry-After", Long.toString(retryAfter.toSeconds()));
                 problem(exchange, 503, "EAGAIN");
             }
+            case PROXY_LOST_REPLY -> sendBytes(exchange, 503, "upstream reset".getBytes(StandardCharsets.UTF_8));
             case TIMEOUT_BEFORE, TIMEOUT_AFTER -> problem(exchange, 504, "ETIMEDOUT");
             case DROP_BEFORE, DROP_AFTER -> exchange.close();
             case DROP_HALFWAY -> dropHalfway(exchange, target);
@@ -361,7 +369,7 @@ public final class LoopbackNode {
         ObjectNode json = LoopbackTree.JSON.createObjectNode();
         json.put("id", "loopback").put("epoch", 1).put("engine", "paxos");
         json.put("revision", cluster.tree().revision()).put("leader", "1");
-        for (LoopbackNode node : cluster.nodes()) {
+        for (LoopbackNode node : (named == null ? cluster : named).nodes()) {
             ObjectNode one = json.withArray("/nodes").addObject();
             one.put("id", Integer.toString(node.id)).put("http", node.address()).put("peer", "127.0.0.1:1");
             one.put("role", node.id == 1 ? "leader" : "follower")
