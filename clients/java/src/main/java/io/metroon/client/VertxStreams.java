@@ -35,9 +35,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -59,6 +61,9 @@ final class VertxStreams {
     private final HttpClient http;
     private final HttpClient streams;
     private final Tls tls;
+
+    /** With their endpoints. A loop that has ended would complete none whose sink or source is busy then. */
+    private final Map<CompletableFuture<HttpReply>, URI> unfinished = new ConcurrentHashMap<>();
 
     /**
      * Streams with their own event loop.
@@ -242,6 +247,13 @@ final class VertxStreams {
         return TransportFailure.of(sent, endpoint, cause);
     }
 
+    private CompletableFuture<HttpReply> begin(URI endpoint) {
+        CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+        unfinished.put(reply, endpoint);
+        Pending.whenDone(reply, (done, failure) -> unfinished.remove(reply));
+        return reply;
+    }
+
     /** See {@link Transport#download}. */
     CompletableFuture<HttpReply> download(URI endpoint, HttpCall call, Duration idle, ByteSink sink) {
         // After the first byte a longer pause is allowed: the node is alive, but its disks may be busy.
@@ -256,7 +268,7 @@ final class VertxStreams {
 
     private CompletableFuture<HttpReply> receive(
             HttpClient client, URI endpoint, HttpCall call, Duration firstByte, Duration pause, ByteSink sink) {
-        CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+        CompletableFuture<HttpReply> reply = begin(endpoint);
         request(client, endpoint, call, firstByte)
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
                 .onSuccess(request -> request.send()
@@ -279,7 +291,7 @@ final class VertxStreams {
     /** See {@link Transport#upload}. */
     CompletableFuture<HttpReply> upload(
             URI endpoint, HttpCall call, Duration idle, ContentSource source, Executor reader) {
-        CompletableFuture<HttpReply> reply = new CompletableFuture<>();
+        CompletableFuture<HttpReply> reply = begin(endpoint);
         request(http, endpoint, call, idle)
                 .onFailure(unsent -> reply.completeExceptionally(failure(false, endpoint, unsent)))
                 .onSuccess(request -> {
@@ -340,5 +352,7 @@ final class VertxStreams {
 
     void close() {
         vertx.close();
+        unfinished.forEach((reply, endpoint) ->
+                reply.completeExceptionally(failure(true, endpoint, new IOException("the client is closed"))));
     }
 }
