@@ -17,7 +17,7 @@ public interface ContentSource {
      * Opens a stream of all bytes. The client reads it on its executor, where it may block, and closes it.
      *
      * @throws IOException if the source can't be read. The upload fails with it, wrapped in a
-     *     {@link java.io.UncheckedIOException}
+     *     {@link java.io.UncheckedIOException}, or with an {@link OutcomeUnknownException} if an earlier attempt may have stored all bytes
      */
     InputStream open() throws IOException;
 

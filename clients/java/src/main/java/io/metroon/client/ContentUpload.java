@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -34,6 +35,28 @@ final class ContentUpload {
     static CompletableFuture<Void> send(
             ContentSource source, Executor reader, Function<byte[], CompletableFuture<Void>> out) {
         return fromSource(source::open, reader).thenCompose(bytes -> new ContentUpload(bytes, reader, out).start());
+    }
+
+    /** The same source, which tells when a stream of it has been read to its end. */
+    static ContentSource onEnd(ContentSource source, Runnable ended) {
+        return () -> new FilterInputStream(source.open()) {
+            @Override
+            public int read() throws IOException {
+                return noted(in.read());
+            }
+
+            @Override
+            public int read(byte[] into, int offset, int length) throws IOException {
+                return noted(in.read(into, offset, length));
+            }
+
+            private int noted(int result) {
+                if (result < 0) {
+                    ended.run();
+                }
+                return result;
+            }
+        };
     }
 
     /** Opens or reads a source on the executor. Any failure becomes an {@link UncheckedIOException}, so that it isn't blamed on the network. */

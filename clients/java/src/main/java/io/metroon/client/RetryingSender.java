@@ -6,6 +6,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
@@ -126,14 +127,16 @@ final class RetryingSender {
                         .download(to, download.rest(whole), firstByte, download)
                         .exceptionallyCompose(
                                 lost -> CompletableFuture.failedFuture(download.failure(Pending.cause(lost)))),
-                download::advanced);
+                download::advanced,
+                () -> false);
     }
 
     private CompletableFuture<HttpReply> stream(
-            HttpCall call, Duration timeout, Exchange exchange, BooleanSupplier progressed) {
+            HttpCall call, Duration timeout, Exchange exchange, BooleanSupplier progressed, BooleanSupplier readAll) {
         Attempts attempts = new Attempts(call, deadline(timeout), exchange);
         attempts.timeout = timeout;
         attempts.progressed = progressed;
+        attempts.readAll = readAll;
         attempts.next();
         return attempts.answer;
     }
@@ -154,11 +157,14 @@ final class RetryingSender {
      */
     CompletableFuture<HttpReply> upload(HttpCall call, Duration timeout, ContentSource source, Executor reader) {
         AtomicInteger restarts = new AtomicInteger();
+        AtomicBoolean readAll = new AtomicBoolean();
+        ContentSource watched = ContentUpload.onEnd(source, () -> readAll.set(true));
         return stream(
                 call,
                 timeout,
-                (to, whole, attemptTimeout) -> transport.upload(to, whole, CONTENT_IDLE, source, reader),
-                () -> restarts.incrementAndGet() <= RESTARTS_MAX);
+                (to, whole, attemptTimeout) -> transport.upload(to, whole, CONTENT_IDLE, watched, reader),
+                () -> restarts.incrementAndGet() <= RESTARTS_MAX,
+                readAll::get);
     }
 
     /** Sends a request to one endpoint. */
@@ -178,6 +184,9 @@ final class RetryingSender {
         private Duration timeout = Duration.ZERO;
 
         private BooleanSupplier progressed = () -> false;
+
+        /** Whether an attempt has read all of an upload's source. No node stores a part. */
+        private BooleanSupplier readAll = () -> false;
 
         /** Twice the time of the last attempt that timed out: the node may only have been slow. */
         private long backoffNanos;
@@ -328,6 +337,11 @@ final class RetryingSender {
         }
 
         private void failed(java.net.URI endpoint, Throwable failure) {
+            if (failure instanceof UncheckedIOException && maybeHappened && readAll.getAsBoolean()) {
+                lastFailure = failure.getMessage();
+                giveUp();
+                return;
+            }
             if (failure instanceof MetroonException || failure instanceof UncheckedIOException) {
                 answer.completeExceptionally(failure);
                 return;

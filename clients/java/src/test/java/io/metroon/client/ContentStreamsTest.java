@@ -2,6 +2,7 @@ package io.metroon.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.client.loopback.Fault;
 import io.metroon.client.loopback.LoopbackCluster;
@@ -17,8 +18,10 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -60,6 +63,45 @@ class ContentStreamsTest {
     void stop() {
         client.close();
         cluster.close();
+    }
+
+    @Test
+    void anUploadThatCannotBeRepeated_hasAnUnknownOutcome_ifAllOfItWasSent() {
+        cluster.node(1).failUploads(Fault.DROP_AFTER);
+
+        assertThatThrownBy(() -> fs.putContent("/f", ContentSource.once(new ByteArrayInputStream(LARGE))))
+                .isInstanceOf(OutcomeUnknownException.class)
+                .hasMessageContaining("can't be sent again");
+
+        assertThat(fs.getContent("/f")).isEqualTo(LARGE);
+    }
+
+    @Test
+    @Tag("full")
+    void aDownloadIntoAStreamThatWaits_endsWithTheClient() throws Exception {
+        fs.putContent("/f", LARGE);
+        CompletableFuture<Void> writing = new CompletableFuture<>();
+        CompletableFuture<Void> mayGoOn = new CompletableFuture<>();
+        OutputStream slow = new OutputStream() {
+            @Override
+            public void write(int one) {
+                writing.complete(null);
+                mayGoOn.join();
+            }
+        };
+        var download = CompletableFuture.runAsync(() -> fs.getContent("/f", slow));
+        writing.get(1, TimeUnit.MINUTES);
+
+        client.close();
+
+        try {
+            assertThat(download)
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withCauseInstanceOf(UnavailableException.class);
+        } finally {
+            mayGoOn.complete(null);
+        }
     }
 
     @Test

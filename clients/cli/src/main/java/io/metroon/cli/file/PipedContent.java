@@ -15,7 +15,6 @@ final class PipedContent implements ContentSource {
     private final int length;
     private int attempts;
     private boolean beyondKept;
-    private volatile boolean ended;
 
     /** Reads the beginning. The caller closes the stream. */
     PipedContent(InputStream in) throws IOException {
@@ -30,11 +29,6 @@ final class PipedContent implements ContentSource {
         }
         InputStream beginning = new ByteArrayInputStream(kept, 0, length);
         return length < KEPT_BYTES ? beginning : new SequenceInputStream(beginning, new Rest(++attempts));
-    }
-
-    /** Whether an attempt that can't be repeated has read all bytes, so that it may have been stored. */
-    boolean isUsedUp() {
-        return ended;
     }
 
     /** An attempt that was given up may still be reading, and must take nothing from the next. */
@@ -61,9 +55,7 @@ final class PipedContent implements ContentSource {
         @Override
         public int read(byte[] into, int offset, int wanted) throws IOException {
             claimRest(attempt);
-            int count = in.read(into, offset, wanted);
-            ended = count < 0;
-            return count;
+            return in.read(into, offset, wanted);
         }
     }
 }

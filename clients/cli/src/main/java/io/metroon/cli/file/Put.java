@@ -17,7 +17,6 @@ import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
@@ -93,22 +92,11 @@ public final class Put implements Callable<Integer> {
             } else if (regular) {
                 written = blocking.putContent(target, () -> progress.counting(Files.newInputStream(file)));
             } else {
-                written = fromPipe(blocking, target, new PipedContent(in));
+                written = blocking.putContent(target, new PipedContent(in));
             }
             print.json(json -> StatText.fill(json, written));
         }
         return 0;
-    }
-
-    private static Stat fromPipe(BlockingMetroonClient client, MetroonPath target, PipedContent content) {
-        try {
-            return client.putContent(target, content);
-        } catch (UncheckedIOException failed) {
-            if (content.isUsedUp()) {
-                throw new OutcomeUnknownException("", "all input was sent, but no answer came");
-            }
-            throw failed;
-        }
     }
 
     private Stat inPlace(BlockingMetroonClient client, MetroonPath target, InputStream in) throws IOException {
