@@ -347,12 +347,11 @@ public final class OpenFile implements AutoCloseable {
         from.get(from.position(), bytes);
         CompletableFuture<List<Outcome>> written = calls.awaited(() -> {
             OpenHandle writer = writer();
+            // A batch goes on after a refusal, so in one with the buffered bytes an append could take their place.
+            file.queue.seal();
             requireNoLoss();
-            if (bytes.length > WriteQueue.SMALL_BYTES_MAX) {
-                file.queue.seal(); // it can't share a request
-            }
             files.throughBytes += bytes.length;
-            return file.change(new Operation.Write(target, offset, ByteBuffer.wrap(bytes)))
+            return file.change(new Operation.Write(target, offset, ByteBuffer.wrap(bytes)), writer.lease())
                     .thenApply(outcomes -> {
                         files.throughBytes -= bytes.length;
                         MetroonException failure = Calls.failure(outcomes.get(0));
@@ -429,10 +428,7 @@ public final class OpenFile implements AutoCloseable {
     }
 
     private Stat change(Operation operation) {
-        CompletableFuture<List<Outcome>> changed = calls.awaited(() -> {
-            OpenHandle unused = writer();
-            return file.change(operation);
-        });
+        CompletableFuture<List<Outcome>> changed = calls.awaited(() -> file.change(operation, writer().lease()));
         Outcome.Done unused = result(changed);
         return stat();
     }

@@ -602,7 +602,7 @@ public final class OpenFiles implements AutoCloseable {
             }
             return file == null
                     ? calls.client.execute(set).thenApply(done -> merge(done.entry()))
-                    : file.change(set)
+                    : file.change(set, null)
                             .thenApply(outcomes -> merge(outcomes.get(0).entry()));
         });
         SharedFile file = open.get();

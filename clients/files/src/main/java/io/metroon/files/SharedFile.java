@@ -134,9 +134,13 @@ final class SharedFile implements WriteQueue.Listener {
         queue.write(handle, offset, from, length);
     }
 
-    /** Queues a {@linkplain WriteQueue#change change}. If its outcome stays unknown and it could still land over later writes, these fail. */
-    CompletableFuture<List<Outcome>> change(Operation operation) {
-        return queue.change(List.of(operation)).thenApply(outcomes -> {
+    /**
+     * Queues a {@linkplain WriteQueue#change change}. If its outcome stays unknown and it could still land over later writes, these fail.
+     *
+     * @param through the lease of the open that makes it; null for a change by path
+     */
+    CompletableFuture<List<Outcome>> change(Operation operation, LeaseKeeper.@Nullable Held through) {
+        return queue.change(List.of(operation), through).thenApply(outcomes -> {
             if (Calls.failure(outcomes.get(0)) instanceof OutcomeUnknownException unknown && overwrites(operation)) {
                 opens.stream()
                         .flatMap(open -> open.writersLease().stream())

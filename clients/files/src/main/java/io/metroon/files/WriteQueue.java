@@ -40,8 +40,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Requests that extend the file take effect in order, or a reader would find zeros where the slower one belongs. A large range is sent
  * at once and waits in the cluster for the size before it. If that takes too long it is sent again, and the file goes on one request at a time.
  *
- * <p>When a write fails, the unsent ones of its lease are dropped: they would leave a gap in the file, and a write whose outcome
- * is unknown could still overtake them.
+ * <p>When a write fails, the unsent changes of the content under its lease are dropped: they would leave a gap in the file or take the
+ * place of the lost bytes, and a write whose outcome is unknown could still overtake them.
  *
  * <p>Writes must not land over what others wrote while this client was paused or cut off. Each tells the cluster the revision that was
  * {@linkplain Anchor.Opened#seen seen} when it was buffered. Below feature level 14, only a buffer that has grown old is checked, by a stat.
@@ -96,7 +96,8 @@ final class WriteQueue {
         void failed(LeaseKeeper.Held lease, MetroonException failure);
     }
 
-    private record Waiter(Thread thread, LongSupplier waitedNanos) {}
+    /** The caller of a change. It has a lease if it changes the content through a handle. */
+    private record Waiter(Thread thread, LongSupplier waitedNanos, LeaseKeeper.@Nullable Held lease) {}
 
     private static final class Request {
         private final @Nullable OpenHandle writer;
@@ -134,6 +135,12 @@ final class WriteQueue {
 
         boolean isBarrier() {
             return !behind.isEmpty() || !attributes.equals(Attributes.NONE);
+        }
+
+        void withdraw(MetroonException failure) {
+            withdrawn = Collections.nCopies(behind.size(), new Outcome.Failed(failure));
+            behind = List.of();
+            waiter = null;
         }
 
         /** The ranges of a request are sorted. */
@@ -247,7 +254,12 @@ final class WriteQueue {
 
     /** A barrier that this thread is going to {@link #await}. */
     CompletableFuture<List<Outcome>> change(List<Operation> operations) {
-        return barrier(operations, new Waiter(Thread.currentThread(), calls.stopwatch()));
+        return change(operations, null);
+    }
+
+    /** A change of the content, which is {@linkplain #drop dropped} with the writes of this lease if there is one. */
+    CompletableFuture<List<Outcome>> change(List<Operation> operations, LeaseKeeper.@Nullable Held lease) {
+        return barrier(operations, new Waiter(Thread.currentThread(), calls.stopwatch(), lease));
     }
 
     /** Waits for a barrier, or for what follows from it. Call it without the monitor. */
@@ -270,12 +282,7 @@ final class WriteQueue {
         List<Request> unsent = requests.stream()
                 .filter(request -> !request.sent && request.waiter != null && chosen.test(request.waiter))
                 .toList();
-        for (Request request : unsent) {
-            request.withdrawn =
-                    Collections.nCopies(request.behind.size(), new Outcome.Failed(new UnavailableException(reason)));
-            request.behind = List.of();
-            request.waiter = null;
-        }
+        unsent.forEach(request -> request.withdraw(new UnavailableException(reason)));
         for (Request request : unsent) {
             if (!request.sent && request.operations().isEmpty()) {
                 finish(request, List.of());
@@ -368,13 +375,16 @@ final class WriteQueue {
                     if (failure != null && !(failure instanceof RefusedException)) {
                         long timeout = calls.client.timeout().toNanos();
                         boolean unused = withdraw(
-                                waiter -> waiter.waitedNanos.getAsLong() >= timeout,
-                                "an earlier change of the file got no answer: " + failure.getMessage());
+                                waiter -> waiter.waitedNanos.getAsLong() >= timeout, behindUnanswered(failure));
                     }
                     pump();
                 });
             }
         }
+    }
+
+    private static String behindUnanswered(MetroonException failure) {
+        return "an earlier change of the file got no answer: " + failure.getMessage();
     }
 
     private void send(List<Operation> operations, Consumer<List<Outcome>> handler) {
@@ -484,11 +494,18 @@ final class WriteQueue {
         return Arrays.binarySearch(ownVersions, contentVersion) >= 0;
     }
 
-    /** Reports a loss, and drops the unsent writes of this lease. */
+    /** Reports a loss, and drops the unsent writes and other changes of the content under this lease. */
     void drop(LeaseKeeper.Held lease, MetroonException failure) {
         lease.saw(failure);
         listener.failed(lease, failure);
         for (Request request : requests) {
+            if (!request.sent && request.waiter != null && lease.equals(request.waiter.lease)) {
+                // Its own outcome is not unknown: it was never sent.
+                request.withdraw(
+                        failure instanceof RefusedException
+                                ? failure
+                                : new UnavailableException(behindUnanswered(failure)));
+            }
             if (request.writer == null || !request.writer.lease().equals(lease)) {
                 continue;
             }

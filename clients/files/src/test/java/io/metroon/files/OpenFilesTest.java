@@ -933,6 +933,62 @@ class OpenFilesTest {
         }
     }
 
+    /** A node that hangs may still execute the first, over what was acknowledged meanwhile. */
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({"write, append", "truncate, append", "write, truncate"})
+    void changeThatWaitsBehindAnUnknownOne_isWithdrawn(String first, String second) {
+        direct.putContent("/a", "old");
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)))) {
+            OpenFile file = impatient.open(A, CREATE);
+            relay.hold();
+            if (first.equals("write")) {
+                file.write(3, text("doubtful"));
+                nanos.addAndGet(OpenFiles.BUFFERED_NANOS);
+                impatient.tick();
+            } else {
+                waiting(() -> file.truncate(0), new CompletableFuture<>());
+            }
+            // A change that has waited for the whole timeout is withdrawn for that alone.
+            await().pollDelay(Duration.ofMillis(300)).until(relay::holds);
+            relay.passLaterRequests();
+
+            Throwable failure =
+                    catchThrowable(second.equals("append") ? () -> file.append(text("new")) : () -> file.truncate(1));
+
+            assertThatThrownBy(file::close).isInstanceOf(OutcomeUnknownException.class);
+            assertThat(direct.readString(A)).isEqualTo("old");
+            assertThat(failure).isInstanceOf(MetroonException.class);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1_000, 100_000})
+    void appendBehindARefusedWrite_doesNotTakeItsPlace(int length) {
+        OpenFile file = files.open(A, CREATE);
+        file.write(0, ByteBuffer.allocate(length));
+        limit(100);
+
+        Throwable failure = catchThrowable(() -> file.append(text("next")));
+
+        refused("EDQUOT", file::close);
+        assertThat(direct.readString(A)).isEmpty();
+        assertThat(failure).isInstanceOf(RefusedException.class);
+    }
+
+    @Test
+    void appendBehindAWriteOfAnEndedLease_lands() {
+        OpenFile old = files.open(A, CREATE);
+        old.write(0, text("fenced"));
+        direct.leases().evict(files.lease());
+
+        try (OpenFile fresh = files.open(A, OpenOptions.WRITE)) {
+            assertThat(fresh.append(text("new"))).isZero();
+        }
+
+        refused("EFENCED", old::close);
+    }
+
     @Test
     void lock_excludes_andCarriesTheWritesToItsNextHolder() {
         try (OpenFile mine = files.open(A, CREATE);
