@@ -250,15 +250,19 @@ public final class OpenFile implements AutoCloseable {
      */
     public void write(long offset, ByteBuffer from) {
         requireRange(offset, from.remaining());
+        long seen;
+        synchronized (calls.monitor) {
+            // Before any wait: the reply that ends one would make a late write look fresh.
+            seen = calls.seen();
+        }
         if (!from.hasRemaining() || takeCredit(offset, from.remaining())) {
-            buffer(offset, from);
+            buffer(seen, offset, from);
             if (ExitFlush.isExiting()) {
                 drain();
             }
         } else {
-            MetroonPath target = pathAsOfNow();
             files.flushAll();
-            Stat unused = writeThrough(target, offset, from);
+            Stat unused = writeThrough(Objects.requireNonNull(handle).pathAsOf(seen), offset, from);
         }
     }
 
@@ -288,7 +292,7 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    private void buffer(long offset, ByteBuffer from) {
+    private void buffer(long seen, long offset, ByteBuffer from) {
         long at = offset;
         synchronized (calls.monitor) {
             OpenHandle writer = writer();
@@ -298,7 +302,7 @@ public final class OpenFile implements AutoCloseable {
                 requireUsable();
                 requireNoLoss();
                 int length = Math.min(from.remaining(), files.budget.pieceBytes);
-                file.write(writer, at, from, length);
+                file.write(writer, seen, at, from, length);
                 files.buffered(file);
                 at += length;
             }

@@ -129,9 +129,9 @@ final class SharedFile implements WriteQueue.Listener {
         return written;
     }
 
-    void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
+    void write(OpenHandle handle, long seen, long offset, ByteBuffer from, int length) {
         shown = (queue.holdsWrites() ? shown : Attributes.NONE).mtime(Instant.now());
-        queue.write(handle, offset, from, length);
+        queue.write(handle, seen, offset, from, length);
     }
 
     /**

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * place of the lost bytes, and a write whose outcome is unknown could still overtake them.
  *
  * <p>Writes must not land over what others wrote while this client was paused or cut off. Each tells the cluster the revision that was
- * {@linkplain Anchor.Opened#seen seen} when it was buffered. Below feature level 14, only a buffer that has grown old is checked, by a stat.
+ * {@linkplain Anchor.Opened#seen seen} when its call began. Below feature level 14, only a buffer that has grown old is checked, by a stat.
  *
  * <p>A {@linkplain #change change} that is not sent yet is withdrawn when its caller gives up, or has waited for the timeout behind a request
  * that got no answer. Unlocks and closes always go out.
@@ -80,7 +80,7 @@ final class WriteQueue {
     /** The version of the content on which the buffered bytes were meant to land. */
     private long baseVersion;
 
-    /** For the anchor of the buffered bytes; 0 if the cluster can't check it. */
+    /** For the anchor of the buffered bytes, the lowest of their writes; 0 if the cluster can't check it. */
     private long seen;
 
     /** Those after the last changes by this queue, sorted. A set would take more heap than all the rest of an open file. */
@@ -198,8 +198,8 @@ final class WriteQueue {
         gate = earlier;
     }
 
-    /** Buffers one piece of a write. */
-    void write(OpenHandle handle, long offset, ByteBuffer from, int length) {
+    /** Buffers one piece of a write, whose call began when {@link Calls#seen} was {@code asOf}. */
+    void write(OpenHandle handle, long asOf, long offset, ByteBuffer from, int length) {
         // A write must not travel under a later lease, or overtake attributes that were set before it.
         if ((writer != null && !writer.lease().equals(handle.lease()))
                 || !deferred.equals(Attributes.NONE)
@@ -209,8 +209,8 @@ final class WriteQueue {
         if (buffer.isEmpty()) {
             bufferAge = calls.stopwatch();
             baseVersion = listener.known().contentVersion();
-            seen = calls.seen();
         }
+        seen = buffer.isEmpty() ? asOf : Math.min(seen, asOf);
         writer = handle;
         for (Range full : buffer.put(offset, from, length)) {
             requests.add(new Request(handle, seen, List.of(full), Attributes.NONE, List.of()));

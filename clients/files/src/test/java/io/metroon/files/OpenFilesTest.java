@@ -26,6 +26,7 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.embedded.Lapses;
 import io.metroon.testing.Relay;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -608,6 +609,61 @@ class OpenFilesTest {
             refused("ESTALE", changed::close);
         }
         assertThat(List.of(direct.readString(A), direct.readString(B))).containsExactly("newer", "late");
+    }
+
+    @Test
+    void writeThatWaitsForItsCredit_doesNotLandOverWhatOthersWroteMeanwhile() {
+        OpenFile file = files.open(A, CREATE);
+        nanos.addAndGet(Credits.VALID_NANOS);
+        relay.hold();
+
+        writeAwayWhileAnotherRewrites(file);
+
+        refused("ESTALE", file::close);
+        assertThat(direct.readString(A)).isEqualTo("newer");
+    }
+
+    @Test
+    void writeThatWaitsForItsCredit_andIsNotBuffered_failsItself() {
+        limit(100_000);
+        try (OpenFile file = files.open(A, CREATE)) {
+            nanos.addAndGet(Credits.VALID_NANOS);
+            relay.hold();
+
+            refused("ESTALE", () -> writeAwayWhileAnotherRewrites(file));
+        }
+        assertThat(direct.readString(A)).isEqualTo("newer");
+    }
+
+    @Test
+    void writeThatWaitsForMemory_doesNotLandOverWhatOthersWroteMeanwhile() {
+        OpenFile file = files.open(A, CREATE);
+        OpenFile large = files.open(B, CREATE);
+        relay.hold();
+        for (long at = 0; hasRoom(); at += files.budget.runBytes) {
+            large.write(at, ByteBuffer.allocate(files.budget.runBytes));
+        }
+
+        writeAwayWhileAnotherRewrites(file);
+
+        refused("ESTALE", file::close);
+        assertThat(direct.readString(A)).isEqualTo("newer");
+    }
+
+    private boolean hasRoom() {
+        synchronized (files.calls.monitor) {
+            return files.budget.hasRoom();
+        }
+    }
+
+    /** The relay must be holding requests. */
+    private void writeAwayWhileAnotherRewrites(OpenFile file) {
+        CompletableFuture<Boolean> written = new CompletableFuture<>();
+        waiting(() -> file.write(0, text("late")), written);
+        Lapses.outlastLeases(node);
+        direct.putContent("/a", "newer");
+        relay.release();
+        Waits.repeatable(written);
     }
 
     @Test
