@@ -355,7 +355,8 @@ public final class OpenFile implements AutoCloseable {
             file.queue.seal();
             requireNoLoss();
             files.throughBytes += bytes.length;
-            return file.change(new Operation.Write(target, offset, ByteBuffer.wrap(bytes)), writer.lease())
+            return files.changeContent(
+                            file, new Operation.Write(target, offset, ByteBuffer.wrap(bytes)), writer.lease())
                     .thenApply(outcomes -> {
                         files.throughBytes -= bytes.length;
                         MetroonException failure = Calls.failure(outcomes.get(0));
@@ -432,7 +433,8 @@ public final class OpenFile implements AutoCloseable {
     }
 
     private Stat change(Operation operation) {
-        CompletableFuture<List<Outcome>> changed = calls.awaited(() -> file.change(operation, writer().lease()));
+        CompletableFuture<List<Outcome>> changed =
+                calls.awaited(() -> files.changeContent(file, operation, writer().lease()));
         Outcome.Done unused = result(changed);
         return stat();
     }
@@ -523,6 +525,11 @@ public final class OpenFile implements AutoCloseable {
         synchronized (calls.monitor) {
             requireNoLoss();
         }
+    }
+
+    /** Waits until all changes of the file so far have ended, well or not, also those whose callers have given up. */
+    void awaitQueue() {
+        Waits.repeatable(calls.awaited(file.queue::flush));
     }
 
     private void awaitWrites() {

@@ -9,6 +9,7 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RealPaths;
@@ -108,6 +109,9 @@ public final class OpenFiles implements AutoCloseable {
 
     /** The unlocks and closes that a tick is to send again. */
     private final List<Runnable> repetitions = new ArrayList<>();
+
+    /** How many unbuffered changes of any file's content have not ended. They go on after their callers were interrupted. */
+    private int contentChanges;
 
     private long invalidations;
     private long wholeBytes;
@@ -213,7 +217,10 @@ public final class OpenFiles implements AutoCloseable {
         }
         boolean overtakes;
         synchronized (calls.monitor) {
-            overtakes = options.truncates() && options.writes() && !options.sole() && budget.used() > 0;
+            overtakes = options.truncates()
+                    && options.writes()
+                    && !options.sole()
+                    && (budget.used() > 0 || contentChanges > 0);
         }
         return overtakes ? openThenTruncate(path, options, fence) : openWithHandle(path, options, fence);
     }
@@ -380,7 +387,14 @@ public final class OpenFiles implements AutoCloseable {
         return bytes;
     }
 
-    /** Unstored writes must not land behind the truncation, and only the open tells whether this file has any. */
+    /** Queues a {@linkplain SharedFile#change change} of a file's content, which a truncating open then waits for. */
+    CompletableFuture<List<Outcome>> changeContent(
+            SharedFile file, Operation operation, LeaseKeeper.@Nullable Held through) {
+        contentChanges++;
+        return file.change(operation, through).whenComplete((outcomes, failure) -> contentChanges--);
+    }
+
+    /** Unstored writes and other changes must not land behind the truncation, and only the open tells whether this file has any. */
     private OpenFile openThenTruncate(MetroonPath path, OpenOptions options, LeaseKeeper.@Nullable Held fence) {
         OpenFile open = openWithHandle(
                 path,
@@ -397,7 +411,7 @@ public final class OpenFiles implements AutoCloseable {
             return open;
         }
         try {
-            flush(open.stat().inode());
+            open.awaitQueue();
             // Unlike a change of the size, an open also stamps a file that is empty already.
             return openWithHandle(open.path(), new OpenOptions(options.reads(), true, null, false, true), fence);
         } finally {
@@ -600,10 +614,11 @@ public final class OpenFiles implements AutoCloseable {
             if (file != null && file.defer(attributes)) {
                 return CompletableFuture.completedFuture(file.stat(path));
             }
-            return file == null
-                    ? calls.client.execute(set).thenApply(done -> merge(done.entry()))
-                    : file.change(set, null)
-                            .thenApply(outcomes -> merge(outcomes.get(0).entry()));
+            if (file == null) {
+                return calls.client.execute(set).thenApply(done -> merge(done.entry()));
+            }
+            return (attributes.size() == null ? file.change(set, null) : changeContent(file, set, null))
+                    .thenApply(outcomes -> merge(outcomes.get(0).entry()));
         });
         SharedFile file = open.get();
         return file == null ? Waits.change(answer) : file.queue.await(answer);

@@ -1296,6 +1296,42 @@ class OpenFilesTest {
         }
     }
 
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"append", "write", "truncate", "setAttributes"})
+    void aTruncatingOpen_waitsForAnInterruptedChange(String call) {
+        limit(100_000); // so that no write is buffered
+        OpenFile file = files.open(A, CREATE);
+        relay.hold();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
+        Thread interrupted = waiting(
+                switch (call) {
+                    case "append" -> () -> file.append(text("old old old"));
+                    case "write" -> () -> file.write(0, text("old old old"));
+                    case "truncate" -> () -> file.truncate(11);
+                    default -> () -> files.setAttributes(file.stat().inode(), A, Attributes.NONE.size(11));
+                },
+                ended);
+        eventually(relay::holds);
+        interrupted.interrupt();
+        assertThatThrownBy(ended::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+        relay.passLaterRequests();
+
+        CompletableFuture<Boolean> rewritten = new CompletableFuture<>();
+        waiting(
+                () -> {
+                    try (OpenFile successor = files.open(A, OpenOptions.WRITE.truncate())) {
+                        successor.write(0, text("new"));
+                    }
+                },
+                rewritten);
+        eventually(() -> direct.leases().list().get(0).handles() == 2);
+        relay.release();
+        rewritten.join();
+
+        assertThat(direct.readString(A)).isEqualTo("new");
+    }
+
     /** They would stay on the heap, and land long after their programs have died. */
     @Test
     @Tag("full")
