@@ -344,21 +344,37 @@ public final class OpenFile implements AutoCloseable {
     }
 
     private Stat writeThrough(MetroonPath target, long offset, ByteBuffer from) {
+        int length = from.remaining();
         synchronized (calls.monitor) {
-            files.awaitRoomToWriteThrough();
+            files.reserveToWriteThrough(length);
         }
+        CompletableFuture<List<Outcome>> written;
+        try {
+            written = queueCopy(target, offset, from);
+        } catch (RuntimeException | Error unqueued) {
+            synchronized (calls.monitor) {
+                files.releaseWrittenThrough(length);
+            }
+            throw unqueued;
+        }
+        Stat stat = result(written).entry();
+        from.position(from.limit());
+        return stat;
+    }
+
+    /** The memory for the copy must be reserved. It is released when the write has ended. */
+    private CompletableFuture<List<Outcome>> queueCopy(MetroonPath target, long offset, ByteBuffer from) {
         byte[] bytes = new byte[from.remaining()];
         from.get(from.position(), bytes);
-        CompletableFuture<List<Outcome>> written = calls.awaited(() -> {
+        return calls.awaited(() -> {
             OpenHandle writer = writer();
             // A batch goes on after a refusal, so in one with the buffered bytes an append could take their place.
             file.queue.seal();
             requireNoLoss();
-            files.throughBytes += bytes.length;
             return files.changeContent(
                             file, new Operation.Write(target, offset, ByteBuffer.wrap(bytes)), writer.lease())
                     .thenApply(outcomes -> {
-                        files.throughBytes -= bytes.length;
+                        files.releaseWrittenThrough(bytes.length);
                         MetroonException failure = Calls.failure(outcomes.get(0));
                         // A stream must not go on behind a gap.
                         if (failure != null && offset != Operation.Write.APPEND && options.sole()) {
@@ -367,9 +383,6 @@ public final class OpenFile implements AutoCloseable {
                         return outcomes;
                     });
         });
-        Stat stat = result(written).entry();
-        from.position(from.limit());
-        return stat;
     }
 
     /** Cuts the file, or extends it with a hole. */

@@ -744,8 +744,8 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    /** Waits until the writes that pass the buffers take less than these may. They stay after their callers were interrupted. */
-    void awaitRoomToWriteThrough() {
+    /** Waits until the writes that pass the buffers take less than these may, and counts another. They stay after their callers were interrupted. */
+    void reserveToWriteThrough(int bytes) {
         while (throughBytes >= budget.limit) {
             try {
                 calls.monitor.wait();
@@ -755,6 +755,12 @@ public final class OpenFiles implements AutoCloseable {
                 }
             }
         }
+        throughBytes += bytes;
+    }
+
+    void releaseWrittenThrough(int bytes) {
+        throughBytes -= bytes;
+        calls.monitor.notifyAll();
     }
 
     /** Waits until the buffers have room for one piece of a write. */

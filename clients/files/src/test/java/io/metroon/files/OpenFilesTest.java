@@ -1379,6 +1379,53 @@ class OpenFilesTest {
 
     @Test
     @Tag("full")
+    void appendsThatFindRoomAtTheSameTime_takeNoMoreThanTheBuffers() {
+        OpenFile file = files.open(A, CREATE);
+        // So long that the other threads look for room while one copies.
+        ByteBuffer large = ByteBuffer.allocate(32 * MIB);
+        relay.hold();
+        waiting(() -> file.append(text("x")), new CompletableFuture<>());
+        CompletableFuture<Boolean> withdrawn = new CompletableFuture<>();
+        Thread unsent = waiting(() -> file.append(large.duplicate()), withdrawn);
+        List<CompletableFuture<Boolean>> appends =
+                Stream.generate(CompletableFuture<Boolean>::new).limit(4).toList();
+        List<Thread> threads = appends.stream()
+                .map(ended -> waiting(() -> file.append(large.duplicate()), ended))
+                .toList();
+
+        unsent.interrupt();
+
+        assertThatThrownBy(withdrawn::join).hasCauseInstanceOf(UnavailableException.class);
+        eventually(() -> throughBytes() > 1
+                && threads.stream()
+                        .map(Thread::getState)
+                        .allMatch(List.of(Thread.State.WAITING, Thread.State.TIMED_WAITING)::contains));
+        long taken = throughBytes();
+        threads.forEach(Thread::interrupt);
+        appends.forEach(ended -> assertThatThrownBy(ended::join).hasCauseInstanceOf(UnavailableException.class));
+        assertThat(taken).isEqualTo(1 + large.capacity());
+    }
+
+    @Test
+    void anAppendThatIsNeverQueued_givesItsMemoryBack() {
+        OpenFile file = files.open(A, CREATE);
+        file.sendAfter(() -> CompletableFuture.failedFuture(new RefusedException("EDQUOT", 507, A, "full")));
+        file.write(0, text("refused"));
+
+        refused("EDQUOT", () -> file.append(text("next")));
+
+        assertThat(throughBytes()).isZero();
+        refused("EDQUOT", file::close);
+    }
+
+    private long throughBytes() {
+        synchronized (files.calls.monitor) {
+            return files.throughBytes;
+        }
+    }
+
+    @Test
+    @Tag("full")
     void changesThatHaveWaitedForTheTimeoutBehindAnother_failWithIt() {
         try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)))) {
             OpenFile file = impatient.open(A, CREATE);
