@@ -246,33 +246,29 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     Descriptor open(Caller caller, String path, int flags) {
-        Descriptor file = call(
-                flags == O_RDONLY ? Intent.READS : (flags & O_CREAT) == 0 ? Intent.USES : Intent.CREATES, path, () -> {
-                    Name name = last(caller, path);
-                    Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
-                    if (entry == null) {
-                        require(caller, name.directory, 3);
-                        Created made = walked().files()
-                                .create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
-                        return new Descriptor(
-                                caller,
-                                added(name, made.entry()).node(),
-                                made.opened().handle(),
-                                flags);
-                    }
-                    requireType(entry, false);
-                    require(caller, entry.node(), FileHandles.rights(flags));
-                    Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, false);
-                    reach(Point.AFTER_OPEN_REPLY);
-                    keptPages = opened.keepsPages();
-                    if (!keptPages) {
-                        pages.remove(entry.node());
-                    }
-                    if ((flags & O_TRUNC) != 0) {
-                        dropAttributes(entry.node());
-                    }
-                    return new Descriptor(caller, entry.node(), opened.handle(), flags);
-                });
+        Descriptor file = call(SystemCall.ofOpen(flags), path, () -> {
+            Name name = last(caller, path);
+            Entry entry = (flags & O_CREAT) == 0 ? existing(caller, name) : find(caller, name, false);
+            if (entry == null) {
+                require(caller, name.directory, 3);
+                Created made =
+                        walked().files().create(caller, new NewName(name.directory, name.bytes(), 0100666, 0), flags);
+                return new Descriptor(
+                        caller, added(name, made.entry()).node(), made.opened().handle(), flags);
+            }
+            requireType(entry, false);
+            require(caller, entry.node(), FileHandles.rights(flags));
+            Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+            reach(Point.AFTER_OPEN_REPLY);
+            keptPages = opened.keepsPages();
+            if (!keptPages) {
+                pages.remove(entry.node());
+            }
+            if ((flags & O_TRUNC) != 0) {
+                dropAttributes(entry.node());
+            }
+            return new Descriptor(caller, entry.node(), opened.handle(), flags);
+        });
         open.add(file);
         return file;
     }

@@ -363,13 +363,16 @@ class MountCallsTest {
         kernel.chdir(ROOT, "here");
         kernel.mkdir(ROOT, "directory");
         kernel.writeFile(ROOT, "file", "old");
-        List.of("/here/directory", "/here/file").forEach(rest::delete);
+        kernel.writeFile(ROOT, "lock", "");
+        List.of("/here/directory", "/here/file", "/here/lock").forEach(rest::delete);
         rest.rename("/here", "/there");
         here.catchUp();
 
         kernel.mkdir(ROOT, "directory");
         kernel.writeFile(ROOT, "file", "new");
+        kernel.close(kernel.open(ROOT, "lock", ModelKernel.O_RDONLY | ModelKernel.O_CREAT));
 
+        assertThat(rest.exists("/there/lock")).isTrue();
         assertThat(rest.exists("/there/directory")).isTrue();
         assertThat(rest.readString("/there/file")).isEqualTo("new");
     }
@@ -431,6 +434,23 @@ class MountCallsTest {
         kernel.rename(NOBODY, "tmp/mine", "tmp/free");
         kernel.rename(NOBODY, "tmp/free", "tmp/old");
         assertThat(rest.readString("/tmp/old")).isEqualTo("mine");
+    }
+
+    @Test
+    void aRenameInAStickyDirectory_leavesAFileOfAnotherUserThatHasReplacedTheOwn() {
+        kernel.mkdir(ROOT, "tmp");
+        kernel.chmod(ROOT, "tmp", 01777);
+        List.of("tmp/mine", "tmp/f").forEach(path -> kernel.writeFile(NOBODY, path, "mine"));
+        here.catchUp();
+        here.feed.hold();
+        kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> {
+            rest.delete("/tmp/f");
+            rest.putContent("/tmp/f", bytes("theirs"));
+        });
+
+        assertThatThrownBy(() -> kernel.rename(NOBODY, "tmp/mine", "tmp/f")).hasMessage("EPERM");
+
+        assertThat(rest.readString("/tmp/f")).isEqualTo("theirs");
     }
 
     @Test

@@ -74,7 +74,7 @@ final class CachedNames {
             // The kernel would refuse by the type of an outdated entry.
             case CREATES, REPLACES ->
                 known == Known.MISSING || known == Known.MISSING_IN_OWN ? Need.CONFIRMED_LATER : Need.CURRENT;
-            case USES -> Need.CURRENT;
+            case READS_OR_CREATES, USES -> Need.CURRENT;
         };
     }
 

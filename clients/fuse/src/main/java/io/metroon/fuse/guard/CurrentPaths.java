@@ -172,8 +172,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
      * the name, that would be the second, and fail the program. So only the create gets it.
      */
     private boolean isLeftToCreate(Caller caller, Node parent, Octets name) {
-        Intent intent = mayBeCached(parent, name) ? host.intent(caller, name.toBytes()) : Intent.USES;
-        return intent == Intent.CREATES || intent == Intent.REPLACES;
+        return mayBeCached(parent, name) && host.intent(caller, name.toBytes()).makesName();
     }
 
     /** Whether the kernel may still have a name that the cluster lacks. */

@@ -225,15 +225,18 @@ public record KernelChecks(
         return remote.at(Guard.NONE, end.node(), path -> {
             Set<Node> all = new LinkedHashSet<>(cache.way(end.node()));
             cache.kernelLinks(end.node()).forEach(link -> all.addAll(cache.way(link.directory)));
-            Optional.ofNullable(end.removed())
-                    .map(name -> cache.child(end.node(), name))
-                    .ifPresent(all::add);
+            Node entry = end.removed() == null ? null : cache.child(end.node(), end.removed());
+            Optional.ofNullable(entry).ifPresent(all::add);
+            boolean sticky = (end.node().stat.mode() & Stats.STICKY) != 0;
             List<Node> nodes = List.copyOf(all);
             Ticket ticket = cache.ticket();
             List<Outcome> found = stats(nodes.stream().map(cache::path).toList());
             boolean same = isAsShown(end.node(), found.get(0).done(), ticket);
             for (int i = 1; i < nodes.size(); i++) {
-                same &= !(found.get(i) instanceof Outcome.Done done) || isAsShown(nodes.get(i), done, ticket);
+                // What has replaced the entry may be another user's.
+                same &= found.get(i) instanceof Outcome.Done done
+                        ? isAsShown(nodes.get(i), done, ticket)
+                        : !(sticky && nodes.get(i) == entry);
             }
             return same;
         });

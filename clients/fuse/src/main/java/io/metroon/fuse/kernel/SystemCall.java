@@ -53,10 +53,16 @@ public record SystemCall(int pid, List<String> words) {
         READS,
         /** It creates the name if that is missing. */
         CREATES,
+        /** It opens for reading, and creates the name if that is missing, as flock(1) does. That works in a read-only mount, which sends no create. */
+        READS_OR_CREATES,
         /** It moves an entry to the name, whether that exists or not. */
         REPLACES,
         /** Anything else, or unknown. */
-        USES
+        USES;
+
+        public boolean makesName() {
+            return this == CREATES || this == READS_OR_CREATES || this == REPLACES;
+        }
     }
 
     /** Calls with the same arguments. Those are counted from 1, and 0 is none. */
@@ -148,17 +154,18 @@ public record SystemCall(int pid, List<String> words) {
                     default -> Intent.USES;
                 };
         };
-        boolean makesName = atItsEnd == Intent.CREATES || atItsEnd == Intent.REPLACES;
-        return !makesName || endsWith(kind, name) ? atItsEnd : Intent.USES;
+        return !atItsEnd.makesName() || endsWith(kind, name) ? atItsEnd : Intent.USES;
     }
 
-    /** The cache answers only if a request follows that confirms the name. None follows for O_PATH, or for a create in a read-only mount. */
-    private static Intent ofOpen(long flags) {
+    /** By the flags of open(2). No request follows O_PATH that would confirm the name. */
+    public static Intent ofOpen(long flags) {
         if ((flags & (O_CHANGING | O_PATH)) == 0) {
             return Intent.READS;
         }
-        // Only a reader could open a file there, as flock(1) does.
-        return (flags & (O_CREAT | O_PATH)) == O_CREAT && (flags & O_ACCMODE) != 0 ? Intent.CREATES : Intent.USES;
+        if ((flags & (O_CREAT | O_PATH)) != O_CREAT) {
+            return Intent.USES;
+        }
+        return (flags & O_ACCMODE) == 0 ? Intent.READS_OR_CREATES : Intent.CREATES;
     }
 
     private boolean endsWith(Kind kind, byte[] name) {

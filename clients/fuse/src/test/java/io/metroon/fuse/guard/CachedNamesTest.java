@@ -11,12 +11,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CachedNamesTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        # the call | MISSING         MISSING_IN_OWN  PRESENT SHOWN
-        EXAMINES   | NAMES           AS_FED          AS_FED  AS_FED
-        READS      | NAMES           NAMES           NAMES   AS_FED
-        CREATES    | CONFIRMED_LATER CONFIRMED_LATER CURRENT CURRENT
-        REPLACES   | CONFIRMED_LATER CONFIRMED_LATER CURRENT CURRENT
-        USES       | CURRENT         CURRENT         CURRENT CURRENT
+        # the call       | MISSING         MISSING_IN_OWN  PRESENT SHOWN
+        EXAMINES         | NAMES           AS_FED          AS_FED  AS_FED
+        READS            | NAMES           NAMES           NAMES   AS_FED
+        CREATES          | CONFIRMED_LATER CONFIRMED_LATER CURRENT CURRENT
+        REPLACES         | CONFIRMED_LATER CONFIRMED_LATER CURRENT CURRENT
+        READS_OR_CREATES | CURRENT         CURRENT         CURRENT CURRENT
+        USES             | CURRENT         CURRENT         CURRENT CURRENT
         """)
     void aLookup_needsWhatItsCallDoes(Intent intent, String needs) {
         assertThat(Stream.of(Known.MISSING, Known.MISSING_IN_OWN, Known.PRESENT, Known.SHOWN)

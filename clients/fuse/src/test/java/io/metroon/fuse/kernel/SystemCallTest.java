@@ -20,7 +20,7 @@ class SystemCallTest {
         # the call                   | number | flags    | stack          | intent
         open to read                 | 257 56 | 0x0      | 0x7ffd00001000 | READS
         open to create               | 257 56 | 0x41     | 0x7ffd00001000 | CREATES
-        open of a lock file to read  | 257 56 | 0x40     | 0x7ffd00001000 | USES
+        open of a lock file to read  | 257 56 | 0x40     | 0x7ffd00001000 | READS_OR_CREATES
         open with O_PATH             | 257 56 | 0x210000 | 0x7ffd00001000 | USES
         fstat                        | 5 80   | 0x0      | 0x7ffd00001000 | EXAMINES
         open of a 32-bit program     | 5 80   | 0x0      | 0xffd01000     | USES
