@@ -1,18 +1,18 @@
 package io.metroon.client;
 
-import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,51 +66,55 @@ final class Discovery {
     }
 
     private void ask(URI endpoint) {
-        HttpCall call = HttpCall.get("/v1/cluster", headers);
-        Pending.whenDone(transport.send(endpoint, call, TIMEOUT), (reply, failure) -> {
-            boolean learned = reply != null && reply.status() == 200 && learn(reply);
-            askAtNanos = nanoClock.getAsLong() + (learned ? EVERY_NANOS : PAUSE_NANOS);
+        CompletableFuture<Boolean> asked = clusterAt(endpoint)
+                .thenCompose(cluster -> cluster.map(this::learn).orElse(CompletableFuture.completedFuture(false)));
+        Pending.whenDone(asked, (hasLeader, failure) -> {
+            askAtNanos = nanoClock.getAsLong() + (Boolean.TRUE.equals(hasLeader) ? EVERY_NANOS : PAUSE_NANOS);
             asking.set(false);
         });
     }
 
-    private boolean learn(HttpReply reply) {
-        Cluster cluster;
-        try {
-            cluster = ClusterJson.read(OperationReply.of(reply).json());
-        } catch (RuntimeException notACluster) {
-            return false;
-        }
+    /** Empty if no node answers there. */
+    private CompletableFuture<Optional<Cluster>> clusterAt(URI endpoint) {
+        return transport
+                .send(endpoint, HttpCall.get("/v1/cluster", headers), TIMEOUT)
+                .thenApply(reply -> reply.status() == 200
+                        ? Optional.of(ClusterJson.read(OperationReply.of(reply).json()))
+                        : Optional.<Cluster>empty())
+                .exceptionally(failure -> Optional.empty());
+    }
+
+    /** Returns whether the cluster has a leader. */
+    private CompletableFuture<Boolean> learn(Cluster cluster) {
+        Map<Cluster.Node, CompletableFuture<Boolean>> usable = new LinkedHashMap<>();
+        cluster.nodes().forEach(node -> usable.put(node, isUsable(URI.create(node.url()), cluster.id())));
+        return CompletableFuture.allOf(usable.values().toArray(CompletableFuture<?>[]::new))
+                .thenApply(checked -> {
+                    usable.values().removeIf(one -> !one.join());
+                    adopt(usable.keySet(), cluster.leader());
+                    return cluster.leader().isPresent();
+                });
+    }
+
+    private void adopt(Set<Cluster.Node> usable, Optional<String> leading) {
         List<URI> nodes = new ArrayList<>();
         @Nullable URI leader = null;
-        for (Cluster.Node node : cluster.nodes()) {
+        for (Cluster.Node node : usable) {
             URI uri = URI.create(node.url());
             nodes.add(uri);
-            leader = cluster.leader().filter(node.id()::equals).isPresent() ? uri : leader;
-        }
-        if (areElsewhere(nodes)) {
-            return true;
+            leader = leading.filter(node.id()::equals).isPresent() ? uri : leader;
         }
         endpoints.learned(nodes, leader);
-        return leader != null;
     }
 
-    /** Whether these are loopback addresses of another machine, behind a tunnel or a proxy. Here another cluster may have them. */
-    private boolean areElsewhere(List<URI> nodes) {
-        Set<Integer> ports = nodes.stream()
-                .filter(node -> LOOPBACK.matcher(String.valueOf(node.getHost())).matches())
-                .map(Connections::port)
-                .collect(Collectors.toSet());
-        return !ports.isEmpty()
-                && endpoints.configured().stream()
-                        .noneMatch(given -> ports.contains(Connections.port(given)) && isThisMachine(given));
-    }
-
-    private static boolean isThisMachine(URI endpoint) {
-        try {
-            return InetAddress.getByName(endpoint.getHost()).isLoopbackAddress();
-        } catch (UnknownHostException unknown) {
-            return false;
+    /** Behind a tunnel or a proxy, a loopback address is one of another machine. Here another cluster may have it. */
+    private CompletableFuture<Boolean> isUsable(URI node, String clusterId) {
+        if (!LOOPBACK.matcher(String.valueOf(node.getHost())).matches()
+                || endpoints.known().contains(node)) {
+            return CompletableFuture.completedFuture(true);
         }
+        return clusterAt(node)
+                .thenApply(
+                        there -> there.filter(one -> one.id().equals(clusterId)).isPresent());
     }
 }

@@ -26,7 +26,7 @@ final class Endpoints {
     private final Map<URI, Rest> resting = new HashMap<>();
     private final Set<URI> reached = new HashSet<>();
 
-    /** Until when a discovered node that has failed and never answered is not preferred as the leader. */
+    /** Until when a leader that has failed and never answered is not preferred. */
     private final Map<URI, Long> unreached = new HashMap<>();
 
     private List<URI> known;
@@ -132,7 +132,7 @@ final class Endpoints {
         int failures = before == null ? 0 : before.failures + 1;
         long rest = Math.min(REST_NANOS_MAX, REST_NANOS_MIN << Math.min(failures, 5));
         resting.put(endpoint, new Rest(nowNanos + rest, failures));
-        if (!reached.contains(endpoint) && !configured.contains(endpoint)) {
+        if (endpoint.equals(leader) && !reached.contains(endpoint)) {
             unreached.put(endpoint, nowNanos + UNREACHED_NANOS);
         }
     }
@@ -152,10 +152,6 @@ final class Endpoints {
         reached.retainAll(all);
         unreached.keySet().retainAll(all);
         leader = leading;
-    }
-
-    List<URI> configured() {
-        return configured;
     }
 
     synchronized List<URI> discovered() {

@@ -35,8 +35,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
@@ -62,8 +62,10 @@ final class VertxStreams {
     private final HttpClient streams;
     private final Tls tls;
 
-    /** With their endpoints. A loop that has ended would complete none whose sink or source is busy then. */
-    private final Map<CompletableFuture<HttpReply>, URI> unfinished = new ConcurrentHashMap<>();
+    /** A loop that has ended would complete none whose sink or source is busy then. */
+    private final Set<Unfinished> unfinished = ConcurrentHashMap.newKeySet();
+
+    private record Unfinished(URI endpoint, CompletableFuture<HttpReply> reply) {}
 
     /**
      * Streams with their own event loop.
@@ -248,10 +250,10 @@ final class VertxStreams {
     }
 
     private CompletableFuture<HttpReply> begin(URI endpoint) {
-        CompletableFuture<HttpReply> reply = new CompletableFuture<>();
-        unfinished.put(reply, endpoint);
-        Pending.whenDone(reply, (done, failure) -> unfinished.remove(reply));
-        return reply;
+        Unfinished call = new Unfinished(endpoint, new CompletableFuture<>());
+        unfinished.add(call);
+        Pending.whenDone(call.reply, (reply, failure) -> unfinished.remove(call));
+        return call.reply;
     }
 
     /** See {@link Transport#download}. */
@@ -352,7 +354,7 @@ final class VertxStreams {
 
     void close() {
         vertx.close();
-        unfinished.forEach((reply, endpoint) ->
-                reply.completeExceptionally(failure(true, endpoint, new IOException("the client is closed"))));
+        unfinished.forEach(call -> call.reply.completeExceptionally(
+                failure(true, call.endpoint, new IOException("the client is closed"))));
     }
 }

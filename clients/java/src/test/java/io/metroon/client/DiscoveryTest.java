@@ -51,9 +51,11 @@ class DiscoveryTest {
         }
     }
 
-    @Test
-    void aLeaderThatCannotBeReachedFromHere_isTriedOnceAMinute() {
-        Endpoints endpoints = new Endpoints(List.of(PROXY), Routing.LEADER);
+    /** A mount that was restarted is given the nodes that it had learned. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLeaderThatCannotBeReachedFromHere_isTriedOnceAMinute(boolean given) {
+        Endpoints endpoints = new Endpoints(given ? List.of(PROXY, LEADER) : List.of(PROXY), Routing.LEADER);
         int attempts = 0;
 
         for (int second = 0; second < 600; second += 2) {

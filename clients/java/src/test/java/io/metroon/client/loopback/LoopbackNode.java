@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
@@ -109,7 +110,7 @@ public final class LoopbackNode {
         rangesIgnored = true;
     }
 
-    /** Tells the addresses of other nodes as those of its cluster, as they seem at the far end of a tunnel. */
+    /** Tells the addresses of other nodes as the first of its cluster, as happens at the far end of a tunnel. */
     public void nameNodesOf(LoopbackCluster other) {
         named = other;
     }
@@ -367,11 +368,15 @@ public final class LoopbackNode {
 
     private ObjectNode cluster() {
         ObjectNode json = LoopbackTree.JSON.createObjectNode();
-        json.put("id", "loopback").put("epoch", 1).put("engine", "paxos");
+        json.put("id", named == null ? "loopback" : "far").put("epoch", 1).put("engine", "paxos");
         json.put("revision", cluster.tree().revision()).put("leader", "1");
-        for (LoopbackNode node : (named == null ? cluster : named).nodes()) {
+        List<LoopbackNode> nodes = new ArrayList<>(named == null ? List.of() : named.nodes());
+        nodes.addAll(cluster.nodes());
+        for (LoopbackNode node : nodes) {
             ObjectNode one = json.withArray("/nodes").addObject();
-            one.put("id", Integer.toString(node.id)).put("http", node.address()).put("peer", "127.0.0.1:1");
+            one.put("id", Integer.toString(nodes.indexOf(node) + 1))
+                    .put("http", node.address())
+                    .put("peer", "127.0.0.1:1");
             one.put("role", node.id == 1 ? "leader" : "follower")
                     .put("ready", true)
                     .put("applied", 7)
