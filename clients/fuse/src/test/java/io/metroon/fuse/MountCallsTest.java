@@ -436,13 +436,32 @@ class MountCallsTest {
         assertThat(rest.readString("/tmp/old")).isEqualTo("mine");
     }
 
-    @Test
-    void aRenameInAStickyDirectory_leavesAFileOfAnotherUserThatHasReplacedTheOwn() {
+    /** Makes files of one user in a sticky directory, and holds the feed. */
+    private void stickyDirectory(boolean linked) {
         kernel.mkdir(ROOT, "tmp");
         kernel.chmod(ROOT, "tmp", 01777);
-        List.of("tmp/mine", "tmp/f").forEach(path -> kernel.writeFile(NOBODY, path, "mine"));
+        List.of("tmp/mine", linked ? "tmp/first" : "tmp/f").forEach(path -> kernel.writeFile(NOBODY, path, "mine"));
+        if (linked) {
+            kernel.link(NOBODY, "tmp/first", "tmp/f");
+        }
         here.catchUp();
         here.feed.hold();
+    }
+
+    @Test
+    void anUnlinkInAStickyDirectory_ignoresThatAnotherNameOfTheFileHasMoved() {
+        stickyDirectory(true);
+        rest.rename("/tmp/first", "/tmp/moved");
+
+        kernel.remove(NOBODY, "tmp/f", false);
+
+        assertThat(rest.exists("/tmp/f")).isFalse();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aRenameInAStickyDirectory_leavesAFileOfAnotherUserThatHasReplacedTheOwn(boolean linked) {
+        stickyDirectory(linked);
         kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> {
             rest.delete("/tmp/f");
             rest.putContent("/tmp/f", bytes("theirs"));

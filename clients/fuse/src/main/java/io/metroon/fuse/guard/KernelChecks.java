@@ -28,7 +28,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -132,15 +131,20 @@ public record KernelChecks(
      * has just asked for that entry, it can't have passed one of another user.
      */
     boolean mustNotReplace(Caller caller, Node directory, Octets name, boolean walkedAgain) {
-        if (!concern(caller) || (directory.stat.mode() & Stats.STICKY) == 0 || owns(caller, directory)) {
+        if (!concern(caller) || !protectsEntries(caller, directory)) {
             return false;
         }
         Node entry = cache.child(directory, name);
-        return entry == null || !(walkedAgain || owns(caller, entry));
+        return entry == null || !(walkedAgain || owns(caller, entry.stat));
     }
 
-    private boolean owns(Caller caller, Node node) {
-        return caller.uid() == owners.idOrUnknown(true, node.stat.owner());
+    /** Whether the caller may remove only its own entries there. */
+    private boolean protectsEntries(Caller caller, Node directory) {
+        return (directory.stat.mode() & Stats.STICKY) != 0 && !owns(caller, directory.stat);
+    }
+
+    private boolean owns(Caller caller, Stat entry) {
+        return caller.uid() == owners.idOrUnknown(true, entry.owner());
     }
 
     private boolean allows(Caller caller, End end, Node passed) {
@@ -206,7 +210,7 @@ public record KernelChecks(
             if (names.size() > 1) {
                 confirmNames(names);
             }
-            return !concern(caller) || confirmRights(end);
+            return !concern(caller) || confirmRights(caller, end);
         });
     }
 
@@ -221,22 +225,29 @@ public record KernelChecks(
         }
     }
 
-    private boolean confirmRights(End end) {
+    private boolean confirmRights(Caller caller, End end) {
         return remote.at(Guard.NONE, end.node(), path -> {
             Set<Node> all = new LinkedHashSet<>(cache.way(end.node()));
             cache.kernelLinks(end.node()).forEach(link -> all.addAll(cache.way(link.directory)));
-            Node entry = end.removed() == null ? null : cache.child(end.node(), end.removed());
-            Optional.ofNullable(entry).ifPresent(all::add);
-            boolean sticky = (end.node().stat.mode() & Stats.STICKY) != 0;
             List<Node> nodes = List.copyOf(all);
+            List<MetroonPath> paths =
+                    new ArrayList<>(nodes.stream().map(cache::path).toList());
+            Octets name = end.removed();
+            Node entry = name == null ? null : cache.child(end.node(), name);
+            if (name != null && entry != null) {
+                paths.add(path.resolve(name));
+            }
             Ticket ticket = cache.ticket();
-            List<Outcome> found = stats(nodes.stream().map(cache::path).toList());
+            List<Outcome> found = stats(paths);
             boolean same = isAsShown(end.node(), found.get(0).done(), ticket);
             for (int i = 1; i < nodes.size(); i++) {
-                // What has replaced the entry may be another user's.
-                same &= found.get(i) instanceof Outcome.Done done
-                        ? isAsShown(nodes.get(i), done, ticket)
-                        : !(sticky && nodes.get(i) == entry);
+                same &= !(found.get(i) instanceof Outcome.Done done) || isAsShown(nodes.get(i), done, ticket);
+            }
+            if (entry != null && found.get(nodes.size()) instanceof Outcome.Done now) {
+                // The kernel has not checked an entry that has taken the name.
+                same &= entry.is(now.entry())
+                        ? isAsShown(entry, now, ticket)
+                        : !protectsEntries(caller, end.node()) || owns(caller, now.entry());
             }
             return same;
         });
