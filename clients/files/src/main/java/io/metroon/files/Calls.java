@@ -17,6 +17,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -45,6 +46,7 @@ final class Calls {
     private final LongSupplier nanoClock;
     private final Deque<Call> gathered = new ArrayDeque<>();
     private int sharedInFlight;
+    private final AtomicInteger abandoned = new AtomicInteger();
 
     private record Call(List<Operation> operations, Consumer<List<Outcome>> handler) {}
 
@@ -64,6 +66,17 @@ final class Calls {
     /** The revision for the {@linkplain io.metroon.client.Anchor.Opened#seen anchor} of a change that is made now; 0 if the cluster can't check it. */
     long seen() {
         return checksLateWrites ? client.revisionSeen() : 0;
+    }
+
+    /** Notes a change that goes on after its caller was interrupted. */
+    void abandon(CompletableFuture<?> change) {
+        abandoned.incrementAndGet();
+        var unused = change.whenComplete((result, failure) -> abandoned.decrementAndGet());
+    }
+
+    /** Whether such a change of any file has not ended. */
+    boolean hasAbandoned() {
+        return abandoned.get() > 0;
     }
 
     /** Starts, under the monitor, what this thread is going to wait for, and {@linkplain CallingThread works for it}. Call it without the monitor. */

@@ -371,8 +371,7 @@ public final class OpenFile implements AutoCloseable {
             // A batch goes on after a refusal, so in one with the buffered bytes an append could take their place.
             file.queue.seal();
             requireNoLoss();
-            return files.changeContent(
-                            file, new Operation.Write(target, offset, ByteBuffer.wrap(bytes)), writer.lease())
+            return file.change(new Operation.Write(target, offset, ByteBuffer.wrap(bytes)), writer.lease())
                     .thenApply(outcomes -> {
                         files.releaseWrittenThrough(bytes.length);
                         MetroonException failure = Calls.failure(outcomes.get(0));
@@ -446,8 +445,7 @@ public final class OpenFile implements AutoCloseable {
     }
 
     private Stat change(Operation operation) {
-        CompletableFuture<List<Outcome>> changed =
-                calls.awaited(() -> files.changeContent(file, operation, writer().lease()));
+        CompletableFuture<List<Outcome>> changed = calls.awaited(() -> file.change(operation, writer().lease()));
         Outcome.Done unused = result(changed);
         return stat();
     }

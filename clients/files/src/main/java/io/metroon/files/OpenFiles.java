@@ -9,7 +9,6 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
-import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RealPaths;
@@ -109,9 +108,6 @@ public final class OpenFiles implements AutoCloseable {
 
     /** The unlocks and closes that a tick is to send again. */
     private final List<Runnable> repetitions = new ArrayList<>();
-
-    /** How many unbuffered changes of any file's content have not ended. They go on after their callers were interrupted. */
-    private int contentChanges;
 
     private long invalidations;
     private long wholeBytes;
@@ -220,7 +216,7 @@ public final class OpenFiles implements AutoCloseable {
             overtakes = options.truncates()
                     && options.writes()
                     && !options.sole()
-                    && (budget.used() > 0 || contentChanges > 0);
+                    && (budget.used() > 0 || calls.hasAbandoned());
         }
         return overtakes ? openThenTruncate(path, options, fence) : openWithHandle(path, options, fence);
     }
@@ -385,13 +381,6 @@ public final class OpenFiles implements AutoCloseable {
             bytes += Math.max(0, file.size() - file.known().size() - file.queue.bytes());
         }
         return bytes;
-    }
-
-    /** Queues a {@linkplain SharedFile#change change} of a file's content, which a truncating open then waits for. */
-    CompletableFuture<List<Outcome>> changeContent(
-            SharedFile file, Operation operation, LeaseKeeper.@Nullable Held through) {
-        contentChanges++;
-        return file.change(operation, through).whenComplete((outcomes, failure) -> contentChanges--);
     }
 
     /** Unstored writes and other changes must not land behind the truncation, and only the open tells whether this file has any. */
@@ -617,7 +606,7 @@ public final class OpenFiles implements AutoCloseable {
             if (file == null) {
                 return calls.client.execute(set).thenApply(done -> merge(done.entry()));
             }
-            return (attributes.size() == null ? file.change(set, null) : changeContent(file, set, null))
+            return file.change(set, null)
                     .thenApply(outcomes -> merge(outcomes.get(0).entry()));
         });
         SharedFile file = open.get();

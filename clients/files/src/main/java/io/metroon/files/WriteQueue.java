@@ -273,6 +273,7 @@ final class WriteQueue {
                     throw Waits.interrupted();
                 }
             }
+            calls.abandon(result);
             throw unknown;
         }
     }

@@ -1332,6 +1332,26 @@ class OpenFilesTest {
         assertThat(direct.readString(A)).isEqualTo("new");
     }
 
+    @Tag("full")
+    @Test
+    void aTruncatingOpen_takesOneRequest_whileAnotherFileIsAppendedTo() {
+        OpenFile log = files.open(A, CREATE);
+        MetroonPath other = MetroonPath.of("/other");
+        direct.createFile(other);
+        relay.hold();
+        CompletableFuture<Boolean> appended = new CompletableFuture<>();
+        waiting(() -> log.append(text("line")), appended);
+        eventually(relay::holds);
+        relay.passLaterRequests();
+        long before = client.requestsSent();
+
+        files.open(other, OpenOptions.WRITE.truncate());
+
+        assertThat(client.requestsSent() - before).isEqualTo(1);
+        relay.release();
+        appended.join();
+    }
+
     /** They would stay on the heap, and land long after their programs have died. */
     @Test
     @Tag("full")
