@@ -1,6 +1,8 @@
 package io.metroon.client;
 
+import java.net.InetAddress;
 import java.net.URI;
+import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -32,6 +34,9 @@ final class Discovery {
     private final Map<String, String> headers;
     private final AtomicBoolean asking = new AtomicBoolean();
     private volatile long askAtNanos;
+    private volatile @Nullable Told last;
+
+    private record Told(Cluster cluster, URI by) {}
 
     /** {@code headers} are those of every request. */
     Discovery(
@@ -66,8 +71,14 @@ final class Discovery {
     }
 
     private void ask(URI endpoint) {
-        CompletableFuture<Boolean> asked = clusterAt(endpoint)
-                .thenCompose(cluster -> cluster.map(this::learn).orElse(CompletableFuture.completedFuture(false)));
+        CompletableFuture<Boolean> asked = clusterAt(endpoint).thenCompose(answer -> {
+            answer.ifPresent(cluster -> last = new Told(cluster, endpoint));
+            // Without an answer, a node that has missed its check may be the only one left.
+            return Optional.ofNullable(last)
+                    .map(this::learn)
+                    .orElse(CompletableFuture.completedFuture(null))
+                    .thenApply(learned -> answer.flatMap(Cluster::leader).isPresent());
+        });
         Pending.whenDone(asked, (hasLeader, failure) -> {
             askAtNanos = nanoClock.getAsLong() + (Boolean.TRUE.equals(hasLeader) ? EVERY_NANOS : PAUSE_NANOS);
             asking.set(false);
@@ -84,15 +95,14 @@ final class Discovery {
                 .exceptionally(failure -> Optional.empty());
     }
 
-    /** Returns whether the cluster has a leader. */
-    private CompletableFuture<Boolean> learn(Cluster cluster) {
+    private CompletableFuture<Void> learn(Told told) {
+        Cluster cluster = told.cluster;
         Map<Cluster.Node, CompletableFuture<Boolean>> usable = new LinkedHashMap<>();
-        cluster.nodes().forEach(node -> usable.put(node, isUsable(URI.create(node.url()), cluster.id())));
+        cluster.nodes().forEach(node -> usable.put(node, isUsable(URI.create(node.url()), told)));
         return CompletableFuture.allOf(usable.values().toArray(CompletableFuture<?>[]::new))
-                .thenApply(checked -> {
+                .thenRun(() -> {
                     usable.values().removeIf(one -> !one.join());
                     adopt(usable.keySet(), cluster.leader());
-                    return cluster.leader().isPresent();
                 });
     }
 
@@ -108,13 +118,25 @@ final class Discovery {
     }
 
     /** Behind a tunnel or a proxy, a loopback address is one of another machine. Here another cluster may have it. */
-    private CompletableFuture<Boolean> isUsable(URI node, String clusterId) {
+    private CompletableFuture<Boolean> isUsable(URI node, Told told) {
         if (!LOOPBACK.matcher(String.valueOf(node.getHost())).matches()
                 || endpoints.known().contains(node)) {
             return CompletableFuture.completedFuture(true);
         }
+        if (!isThisMachine(told.by)) {
+            // The check would send the login to whatever listens there.
+            return CompletableFuture.completedFuture(false);
+        }
         return clusterAt(node)
-                .thenApply(
-                        there -> there.filter(one -> one.id().equals(clusterId)).isPresent());
+                .thenApply(there ->
+                        there.filter(one -> one.id().equals(told.cluster.id())).isPresent());
+    }
+
+    private static boolean isThisMachine(URI endpoint) {
+        try {
+            return InetAddress.getByName(endpoint.getHost()).isLoopbackAddress();
+        } catch (UnknownHostException unknown) {
+            return false;
+        }
     }
 }

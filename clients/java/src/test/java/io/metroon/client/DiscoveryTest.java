@@ -51,6 +51,26 @@ class DiscoveryTest {
         }
     }
 
+    @Test
+    void aNodeThatMissedItsCheck_isAskedAgainWhenTheKnownOneFails() {
+        try (LoopbackCluster local = LoopbackCluster.start(2);
+                MetroonClient client = MetroonClient.builder()
+                        .endpoints(local.node(1).url())
+                        .timeout(Duration.ofSeconds(20))
+                        .build()) {
+            local.node(2).hideCluster(true);
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                client.blocking().stat("/");
+                return client.discoveredNodes().size() == 1;
+            });
+
+            local.node(2).hideCluster(false);
+            local.node(1).stop();
+
+            assertThat(client.blocking().stat("/").isDirectory()).isTrue();
+        }
+    }
+
     /** A mount that was restarted is given the nodes that it had learned. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -46,6 +46,7 @@ public final class LoopbackNode {
     private volatile byte[] backup = {};
     private volatile Duration backupPreparation = Duration.ZERO;
     private volatile boolean rangesIgnored;
+    private volatile boolean hidesCluster;
     private volatile @Nullable LoopbackCluster named;
 
     LoopbackNode(LoopbackCluster cluster, int id) {
@@ -115,6 +116,11 @@ public final class LoopbackNode {
         named = other;
     }
 
+    /** Whether requests for {@code /v1/cluster} fail. */
+    public void hideCluster(boolean hides) {
+        hidesCluster = hides;
+    }
+
     /** Refuses connections from now on. */
     public void stop() {
         stopping.countDown();
@@ -130,7 +136,10 @@ public final class LoopbackNode {
         requests.add(exchange.getRequestMethod() + " " + target + (read == null ? "" : " " + read)
                 + (range == null ? "" : " " + range) + (priority == null ? "" : " " + priority));
         byte[] body = exchange.getRequestBody().readAllBytes();
-        if (target.equals("/v1/cluster")) {
+        if (target.equals("/v1/cluster") && hidesCluster) {
+            problem(exchange, 504, "ETIMEDOUT");
+            return;
+        } else if (target.equals("/v1/cluster")) {
             send(exchange, 200, cluster(), false);
             return;
         }
