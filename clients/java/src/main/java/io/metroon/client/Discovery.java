@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks {@code /v1/cluster} for the nodes and the leader: with the first call, then every 30 s while the client is used,
- * and after failures, at most every 250 ms. If that fails, nothing changes. Thread-safe.
+ * and after failures, at most every 250 ms. If that fails, the last answer holds. Thread-safe.
  */
 final class Discovery {
     private static final long EVERY_NANOS = TimeUnit.SECONDS.toNanos(30);

@@ -127,8 +127,8 @@ public record KernelChecks(
     }
 
     /**
-     * Whether a rename must not replace what has a name: in a sticky directory, the kernel has checked only an entry that it has found. Unless it
-     * has just asked for that entry, it can't have passed one of another user.
+     * Whether the kernel may have skipped the sticky check of a rename's target, because its lookup found none. That is so if the cache has no
+     * target, or one of another user, which the kernel would have refused. After a second walk, the caller has the capability to replace that.
      */
     boolean mustNotReplace(Caller caller, Node directory, Octets name, boolean walkedAgain) {
         if (!concern(caller) || !protectsEntries(caller, directory)) {
