@@ -111,7 +111,7 @@ class LargeRepliesModelTest {
             must(back("/d", "empty", "before" + names++));
         } else if (kind < 10 && earlier != null) {
             retry(earlier);
-        } else if (kind < 20 && lane != null) {
+        } else if (kind < 20 && earlier != null && lane != null) {
             stored.remove(earlier);
             send(random, key(earlier.key.key().replaceFirst("\\d+$", "" + (lane.number() + 1)), earlier.key.client()));
         } else {
