@@ -203,7 +203,7 @@ final class Volume {
                 inodes,
                 new FileHandles(cache, remote, inodes, kernel, invalidator, bounded),
                 new OpenDirectories(cache, remote, inodes, bounded, share(settings, LISTINGS_SHARE), state),
-                new ExtendedAttributes(cache, remote, inodes, inodes::update));
+                new ExtendedAttributes(cache, remote, inodes, reasons, inodes::update));
     }
 
     /** Each guard wraps the one before it, so a request passes them from the last to the first. */

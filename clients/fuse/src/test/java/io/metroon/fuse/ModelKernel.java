@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
+import io.metroon.client.PosixAcl;
 import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.host.Host;
@@ -71,6 +72,9 @@ final class ModelKernel implements KernelCache, Host {
     private final Supplier<Operations<Caller>> mount;
     private final Map<Name, Entry> names = new HashMap<>();
     private final Map<Long, Status> attributes = new ConcurrentHashMap<>();
+    /** The kernel keeps the owner of attributes that it has dropped. */
+    private final Map<Long, Integer> owners = new ConcurrentHashMap<>();
+
     private final Map<Long, Long> lookups = new HashMap<>();
     private final Set<Long> shown = new HashSet<>();
     private final List<Descriptor> open = new ArrayList<>();
@@ -258,7 +262,7 @@ final class ModelKernel implements KernelCache, Host {
             }
             requireType(entry, false);
             require(caller, entry.node(), FileHandles.rights(flags));
-            Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, false);
+            Opened opened = walked().files().open(caller, entry.node(), flags & ~O_CREAT, isUser(caller));
             reach(Point.AFTER_OPEN_REPLY);
             keptPages = opened.keepsPages();
             if (!keptPages) {
@@ -289,7 +293,9 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     void write(Descriptor file, long offset, String text) {
-        mount.get().files().write(file.caller, file.handle, offset, UTF_8.encode(text), file.flags, false);
+        mount.get()
+                .files()
+                .write(file.caller, file.handle, offset, UTF_8.encode(text), file.flags, isUser(file.caller));
         dropAttributes(file.node);
     }
 
@@ -416,13 +422,41 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     void chmod(Descriptor file, int mode) {
-        call(() -> mount.get().change(file.caller, file.node, new Changes(mode, null, null, null, null, null, false)));
+        change(file, new Changes(mode, null, null, null, null, null, false));
+    }
+
+    /** A change that only the owner may make. */
+    void change(Descriptor file, Changes changes) {
+        call(() -> {
+            requireOwner(file.caller, file.node);
+            return keep(file.node, mount.get().change(file.caller, file.node, changes));
+        });
+    }
+
+    void change(Caller caller, String path, Changes changes) {
+        call(() -> {
+            long node = walk(caller, path);
+            requireOwner(caller, node);
+            return keep(node, walked().change(caller, node, changes));
+        });
+    }
+
+    void removeList(Caller caller, String path) {
+        call(() -> {
+            long node = walk(caller, path);
+            requireOwner(caller, node);
+            walked().xattrs().remove(caller, node, PosixAcl.Use.ACCESS.inLinux.getBytes(UTF_8));
+            dropAttributes(node);
+            return node;
+        });
     }
 
     void truncate(Caller caller, String path, long size) {
         call(() -> {
             long node = walk(caller, path);
-            return keep(node, walked().change(caller, node, new Changes(null, null, null, size, null, null, false)));
+            return keep(
+                    node,
+                    walked().change(caller, node, new Changes(null, null, null, size, null, null, isUser(caller))));
         });
     }
 
@@ -437,10 +471,7 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     void chmod(Caller caller, String path, int mode) {
-        call(() -> {
-            long node = walk(caller, path);
-            return keep(node, walked().change(caller, node, new Changes(mode, null, null, null, null, null, false)));
-        });
+        change(caller, path, new Changes(mode, null, null, null, null, null, false));
     }
 
     long openDirectory(Caller caller, String path) {
@@ -588,6 +619,7 @@ final class ModelKernel implements KernelCache, Host {
 
     private Status keep(long node, Status status) {
         attributes.put(node, status);
+        owners.put(node, status.uid());
         return status;
     }
 
@@ -604,6 +636,18 @@ final class ModelKernel implements KernelCache, Host {
                 && !allows(caller, keep(node, mount.get().status(caller, node)), rights)) {
             throw refusal(Errno.EACCES);
         }
+    }
+
+    /** As setattr_prepare(), before which nothing asks for attributes. */
+    private void requireOwner(Caller caller, long node) {
+        if (isUser(caller) && !Objects.equals(owners.get(node), caller.uid())) {
+            throw refusal(Errno.EPERM);
+        }
+    }
+
+    /** Without any capability. */
+    private static boolean isUser(Caller caller) {
+        return caller.uid() != 0;
     }
 
     /** As check_sticky(). */

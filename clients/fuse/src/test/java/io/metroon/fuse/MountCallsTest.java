@@ -472,6 +472,36 @@ class MountCallsTest {
         assertThat(rest.readString("/tmp/f")).isEqualTo("theirs");
     }
 
+    /** The other user's file comes after the mount has confirmed the rights, just before the rename. The kernel repeats a call only once. */
+    @Test
+    void aRenameInAStickyDirectory_leavesAFileOfAnotherUserThatHasTakenAFreedName() {
+        stickyDirectory(false);
+        kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> {
+            rest.delete("/tmp/f");
+            here.network.holdChanges();
+        });
+        CompletableFuture<Void> other = CompletableFuture.runAsync(() -> {
+            await().atMost(Duration.ofMinutes(1)).until(here.network::holds);
+            rest.putContent("/tmp/f", bytes("theirs"));
+            here.network.release();
+        });
+
+        assertThatThrownBy(() -> kernel.rename(NOBODY, "tmp/mine", "tmp/f")).hasMessage("ESTALE");
+
+        other.join();
+        assertThat(rest.readString("/tmp/f")).isEqualTo("theirs");
+    }
+
+    @Test
+    void aRenameInAStickyDirectory_takesANameThatHasJustBeenFreed() {
+        stickyDirectory(false);
+        kernel.meanwhile(ModelKernel.Point.AFTER_FIRST_WALK, () -> rest.delete("/tmp/f"));
+
+        kernel.rename(NOBODY, "tmp/mine", "tmp/f");
+
+        assertThat(kernel.list(NOBODY, "tmp")).containsExactly("f");
+    }
+
     @Test
     void anOpenThatMayCreate_findsANewFileWhereItsUserCannotCreate() {
         kernel.mkdir(ROOT, "d");

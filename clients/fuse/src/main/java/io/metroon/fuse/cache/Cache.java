@@ -414,6 +414,12 @@ public final class Cache {
 
     private void outdateKernel(Node node, Stat stat) {
         node.inKernel.changedElsewhere();
+        // The kernel refuses a chmod by its old owner without asking, but a lookup corrects that. Before Linux 6.2 a
+        // directory that
+        // loses its name loses the mounts below it too.
+        if (!stat.isDirectory() && !stat.owner().equals(node.stat.owner())) {
+            node.links.forEach(link -> outdateName(link, false));
+        }
         if (stat.type() == EntryType.FILE && stat.contentVersion() != node.stat.contentVersion()) {
             outdated.content(node);
         } else {
@@ -441,6 +447,7 @@ public final class Cache {
         }
         setStat(node, stat);
         node.fresh = fresh && isWatched(node);
+        node.mayHaveGainedPrivileges &= stat.version() < node.toldVersion;
     }
 
     /**
@@ -981,6 +988,7 @@ public final class Cache {
         if (node != null) {
             node.toldVersion = stat.version();
             node.fresh = false;
+            node.mayHaveGainedPrivileges |= stat.contentVersion() != stat.version() || Stats.hasSetId(stat);
             outdateKernel(node, stat);
             if (stat.isDirectory()
                     && isListable(node)

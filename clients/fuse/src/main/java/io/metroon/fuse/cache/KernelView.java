@@ -3,6 +3,7 @@ package io.metroon.fuse.cache;
 import io.metroon.client.Stat;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.host.Moment;
+import io.metroon.fuse.kernel.Operations.Changes;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -65,12 +66,22 @@ public final class KernelView {
         showSizeOfAtLeast(stat.size());
     }
 
-    /** Runs a change of attributes that the kernel has asked for. It is never behind with such a change. */
-    public <T> T changingItself(Supplier<T> change) {
+    /** Runs a change of attributes that the kernel has asked for. It is never behind with that, but the answer can bring those of others. */
+    public <T> T changingItself(Changes changes, Supplier<T> change) {
         Moment before = rightsChanged;
+        Stat shown = attributes;
         T result = change.get();
-        rightsChanged = before;
+        Stat now = attributes;
+        if (shown == null || now == null || explain(changes, shown, now)) {
+            rightsChanged = before;
+        }
         return result;
+    }
+
+    private static boolean explain(Changes changes, Stat before, Stat after) {
+        return (changes.mode() != null || Stats.haveSamePermissions(before, after))
+                && (changes.uid() != null || before.owner().equals(after.owner()))
+                && (changes.gid() != null || before.group().equals(after.group()));
     }
 
     /** Notes that the kernel has set an access control list, and so has dropped the rights that it had. */

@@ -29,6 +29,9 @@ public final class Node {
     /** The highest version that the feed has told of. */
     public volatile long toldVersion;
 
+    /** Whether the feed has told of a change after {@link #stat} that may have brought set-ID bits or capabilities. */
+    public volatile boolean mayHaveGainedPrivileges;
+
     public final KernelView inKernel = new KernelView();
 
     /** How often the kernel has got it, less what it has forgotten. */
@@ -146,6 +149,14 @@ public final class Node {
     public boolean is(Stat found) {
         return found.inode() == inode
                 && (isLive() || found.type() != EntryType.FILE || found.contentVersion() == stat.contentVersion());
+    }
+
+    /**
+     * Whether a program is still writing the file that it has created, and the feed has told of no other client's change. Archivers set
+     * attributes then, which wait for the buffered bytes and take no round trip.
+     */
+    public boolean isNew() {
+        return writers > 0 && inKernel.isAsCreated();
     }
 
     /** Whether the kernel has no other rights for it than the cache. */

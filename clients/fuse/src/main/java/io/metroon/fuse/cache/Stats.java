@@ -69,11 +69,20 @@ public final class Stats {
         return bytes;
     }
 
+    public static boolean hasSetId(Stat stat) {
+        return (stat.mode() & (SET_USER | SET_GROUP)) != 0;
+    }
+
     public static boolean haveSameRights(Stat one, Stat other) {
+        return haveSamePermissions(one, other)
+                && one.owner().equals(other.owner())
+                && one.group().equals(other.group());
+    }
+
+    /** Compares the modes without set-ID bits, and the access control lists. */
+    static boolean haveSamePermissions(Stat one, Stat other) {
         String list = PosixAcl.Use.ACCESS.inNamespace;
         return ((one.mode() ^ other.mode()) & (STICKY | 0777)) == 0
-                && one.owner().equals(other.owner())
-                && one.group().equals(other.group())
                 && Objects.equals(one.xattrs().get(list), other.xattrs().get(list));
     }
 

@@ -249,7 +249,7 @@ public final class DelegatedFileSystem extends Forwarding<Request> {
 
     @Override
     public Xattrs<Request> xattrs() {
-        return new ExtendedAttributes(cache, remote, inodes, (guard, node, change, atomic) -> {
+        return new ExtendedAttributes(cache, remote, inodes, reasons, (guard, node, change, atomic) -> {
             grants.note(node, true);
             reads.confirm(node);
             if (local.set(guard, node, change).isEmpty()) {

@@ -213,9 +213,11 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     public Status change(Caller caller, long id, Changes changes) {
         Node node = cache.node(id);
         Function<Request, Status> change =
-                request -> node.inKernel.changingItself(() -> next.change(request, id, changes));
+                request -> node.inKernel.changingItself(changes, () -> next.change(request, id, changes));
         if (changes.size() == null) {
-            return setting(caller, new End(node, 0), change);
+            return changes.isEmpty()
+                    ? setting(caller, new End(node, 0), change)
+                    : settingAsOwner(caller, node, changes.onlyTouches(), change);
         }
         return changes.handle() == 0
                 ? resolving(caller, List.of(new End(node, WRITE)), change)
@@ -224,9 +226,20 @@ public final class CurrentPaths extends Translating<Caller, Request> {
 
     /** The request doesn't tell chmod(2) from fchmod(2), which the kernel can't repeat. So the path counts only if the node is not open. */
     private <T> T setting(Caller caller, End end, Function<Request, T> change) {
-        return openFiles.contain(end.node()) || openDirectories.contain(end.node())
-                ? fenced(caller, end.node(), change)
-                : resolving(caller, List.of(end), change);
+        return isOpen(end.node()) ? fenced(caller, end.node(), change) : resolving(caller, List.of(end), change);
+    }
+
+    private <T> T settingAsOwner(Caller caller, Node node, boolean touches, Function<Request, T> change) {
+        boolean open = isOpen(node);
+        Function<Request, T> checked = request -> {
+            checks.requireOwner(request, node, !open || node.isNew(), touches);
+            return change.apply(request);
+        };
+        return open ? fenced(caller, node, checked) : resolving(caller, List.of(new End(node, 0)), checked);
+    }
+
+    private boolean isOpen(Node node) {
+        return openFiles.contain(node) || openDirectories.contain(node);
     }
 
     /** Only ftruncate(2) tells its descriptor, so the other calls get the fence of any open of the file. */
@@ -272,20 +285,24 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             public void set(Caller caller, long node, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
                 End end = end(node, name, WRITE);
                 // The cache can't drop the attributes of a node that is open.
-                if (value.length > 0 && (openFiles.contain(end.node()) || openDirectories.contain(end.node()))) {
+                if (value.length > 0 && isOpen(end.node())) {
                     requireRoom(caller, node == ROOT);
                 }
-                change(caller, end, request -> below.set(request, node, name, value, flags, clearsSetGroupId));
+                change(caller, end, name, request -> below.set(request, node, name, value, flags, clearsSetGroupId));
             }
 
             @Override
             public void remove(Caller caller, long node, byte[] name) {
-                change(caller, end(node, name, WRITE), request -> below.remove(request, node, name));
+                change(caller, end(node, name, WRITE), name, request -> below.remove(request, node, name));
             }
 
-            private void change(Caller caller, End end, Consumer<Request> change) {
+            private void change(Caller caller, End end, byte[] name, Consumer<Request> change) {
                 requireNow(caller, end);
-                setting(caller, end, returning(change));
+                if (Octets.of(name).toString().startsWith("system.posix_acl_")) {
+                    settingAsOwner(caller, end.node(), false, returning(change));
+                } else {
+                    setting(caller, end, returning(change));
+                }
                 openFiles.recount(end.node());
                 openDirectories.recount(end.node());
             }

@@ -24,6 +24,7 @@ import io.metroon.fuse.plain.Owners;
 import io.metroon.fuse.plain.Reason.Need;
 import io.metroon.fuse.plain.Reasons;
 import io.metroon.fuse.plain.Remote;
+import io.metroon.fuse.plain.Request;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -87,6 +88,34 @@ public record KernelChecks(
             if (doubted.test(node) && !allows(caller, end, node) && !caller.overridesRights()) {
                 throw Errno.EACCES.exception();
             }
+        }
+    }
+
+    /**
+     * Checks again that the caller owns a node: EPERM. The kernel decides that by the last owner that it has heard of, also after it has dropped
+     * those attributes.
+     *
+     * @param confirmed whether the cache's owner will do, as when the change itself confirms it
+     * @param touches whether it only sets the times to now, which all writers may: EACCES
+     */
+    void requireOwner(Request request, Node node, boolean confirmed, boolean touches) {
+        Caller caller = request.caller();
+        Predicate<Stat> allows = stat -> owns(caller, stat) || (touches && owners.allows(caller, stat, WRITE));
+        if (!concern(caller) || !node.isLive() || (confirmed && allows.test(node.stat))) {
+            return;
+        }
+        Stat now = reasons.mustAsk(Need.CURRENT, node) ? remote.refresh(request.guard(), node) : node.stat;
+        if (allows.test(now)) {
+            return;
+        }
+        // The capabilities of a thread outside the mount's container are unknown. It has some if the kernel has checked
+        // by these rights.
+        boolean capable = caller.pid() == 0
+                ? node.inKernel.agreesWith(now)
+                        && !node.inKernel.rightsChanged().happened()
+                : caller.overridesOwner() || (touches && caller.overridesRights());
+        if (!capable) {
+            throw (touches ? Errno.EACCES : Errno.EPERM).exception();
         }
     }
 
@@ -248,6 +277,9 @@ public record KernelChecks(
                 same &= entry.is(now.entry())
                         ? isAsShown(entry, now, ticket)
                         : !protectsEntries(caller, end.node()) || owns(caller, now.entry());
+            } else if (name != null && entry != null) {
+                // Another user may take the name before the request arrives.
+                cache.missing(end.node(), name);
             }
             return same;
         });

@@ -35,6 +35,11 @@ public record Caller(int uid, int gid, int pid) {
         return (bits(proc("status").orElse(""), "CapEff") & 0b110) != 0;
     }
 
+    /** Whether it has CAP_CHOWN or CAP_FOWNER. */
+    public boolean overridesOwner() {
+        return (bits(proc("status").orElse(""), "CapEff") & 0b1001) != 0;
+    }
+
     /** Whether it has a signal that ends it as soon as its request is answered. False if that can't be seen. */
     boolean isDying() {
         return proc("status").filter(Caller::hasFatalSignal).isPresent();

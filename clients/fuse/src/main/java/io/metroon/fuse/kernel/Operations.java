@@ -87,6 +87,24 @@ public interface Operations<C> {
                 boolean clearsSetId) {
             this(mode, uid, gid, size, atime, mtime, clearsSetId, 0);
         }
+
+        /** Such a request is chown(2) with two ids of -1, or comes before a change of the content. */
+        public boolean isEmpty() {
+            return leavesAllButTimes() && atime == null && mtime == null;
+        }
+
+        public boolean setsOnlyTimes() {
+            return leavesAllButTimes() && !isEmpty();
+        }
+
+        /** Whether it sets both times to now, and nothing else. */
+        public boolean onlyTouches() {
+            return setsOnlyTimes() && NOW.equals(atime) && NOW.equals(mtime);
+        }
+
+        private boolean leavesAllButTimes() {
+            return mode == null && uid == null && gid == null && size == null;
+        }
     }
 
     /** F_RDLCK, F_WRLCK and F_UNLCK. */

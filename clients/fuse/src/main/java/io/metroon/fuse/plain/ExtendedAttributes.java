@@ -11,6 +11,7 @@ import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.plain.Reason.Need;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -23,7 +24,7 @@ import java.util.stream.Collectors;
  *
  * @param setter as {@link Inodes#update}
  */
-public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Setter setter)
+public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Reasons reasons, Setter setter)
         implements Operations.Xattrs<Request> {
     private static final int XATTR_CREATE = 1;
     private static final int XATTR_REPLACE = 2;
@@ -65,6 +66,7 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Sett
     public void set(Request request, long id, byte[] name, byte[] value, int flags, boolean clearsSetGroupId) {
         Node node = inodes.writable(id);
         String stored = stored(name);
+        boolean setsMode = clearsSetGroupId && stored.equals(Use.ACCESS.inNamespace);
         try {
             setter.accept(
                     request.guard(),
@@ -73,7 +75,7 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Sett
                         if (acl(stored).isPresent()) {
                             PosixAcl list = list(value);
                             Attributes wanted = Attributes.NONE.xattr(stored, list.text());
-                            return clearsSetGroupId && stored.equals(Use.ACCESS.inNamespace)
+                            return setsMode
                                     ? wanted.mode((stat.mode() & SPECIAL_BITS & ~Stats.SET_GROUP) | list.mode())
                                     : wanted;
                         }
@@ -83,7 +85,7 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Sett
                         }
                         return Attributes.NONE.xattr(stored, Octets.of(value));
                     },
-                    flags != 0);
+                    flags != 0 || setsMode);
         } catch (ErrnoException refused) {
             // E2BIG is for one value, which the kernel has checked.
             throw refused.errno() == Errno.E2BIG ? Errno.ENOSPC.exception() : refused;
@@ -94,18 +96,27 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Sett
     public void remove(Request request, long id, byte[] name) {
         Node node = inodes.writable(id);
         String stored = stored(name);
-        Stat stat = remote.stat(node);
-        if (stat.xattrs().containsKey(stored)) {
-            Attributes wanted = Attributes.NONE.removeXattr(stored);
-            // Linux leaves the mask as the group's bits, and the namespace would not.
-            setter.accept(
-                    request.guard(),
-                    node,
-                    now -> stored.equals(Use.ACCESS.inNamespace) ? wanted.mode(now.mode()) : wanted,
-                    false);
-        } else if (acl(stored).isEmpty()) {
-            throw Errno.ENODATA.exception();
+        Attributes wanted = Attributes.NONE.removeXattr(stored);
+        // Linux leaves the mask as the group's bits, and the namespace would not.
+        boolean setsMode = stored.equals(Use.ACCESS.inNamespace);
+        try {
+            if (!has(request.guard(), node, stored)) {
+                throw Errno.ENODATA.exception();
+            }
+            setter.accept(request.guard(), node, now -> setsMode ? wanted.mode(now.mode()) : wanted, setsMode);
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.ENODATA || acl(stored).isEmpty()) {
+                throw failed;
+            }
         }
+    }
+
+    /** No request follows if it is missing, so the cache alone can't say that. */
+    private boolean has(Guard guard, Node node, String stored) {
+        return remote.stat(node).xattrs().containsKey(stored)
+                || (!node.isNew()
+                        && reasons.mustAsk(Need.CURRENT, node)
+                        && remote.refresh(guard, node).xattrs().containsKey(stored));
     }
 
     private PosixAcl list(byte[] value) {

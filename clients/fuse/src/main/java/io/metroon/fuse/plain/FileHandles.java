@@ -407,9 +407,7 @@ public final class FileHandles implements Operations.Files<Request> {
     }
 
     private void dropPrivileges(Request request, Node node, boolean clearsSetId) {
-        Attributes dropped = inodes.withoutPrivileges(request.caller(), node.stat, clearsSetId, Attributes.NONE);
-        if (!dropped.equals(Attributes.NONE)) {
-            inodes.set(request.guard(), node, dropped);
+        if (inodes.dropPrivileges(request, node, clearsSetId)) {
             kernel.dropAttributes(node.id);
         }
     }

@@ -90,11 +90,16 @@ public record FileSystem(
     @Override
     public Status change(Request request, long id, Changes changes) {
         Node node = inodes.writable(id);
-        Attributes wanted = inodes.wanted(request.caller(), node, changes);
         Long size = changes.size();
+        if (size == null) {
+            return inodes.status(node, inodes.change(request, node, changes));
+        }
+        Inodes.requireSize(size, 0);
+        inodes.dropPrivileges(request, node, changes.clearsSetId());
+        Attributes wanted = inodes.wanted(request.caller(), node, changes);
         return inodes.status(
                 node,
-                size != null && changes.handle() != 0
+                changes.handle() != 0
                         ? files.truncate(changes.handle(), size, wanted)
                         : inodes.set(request.guard(), node, wanted));
     }

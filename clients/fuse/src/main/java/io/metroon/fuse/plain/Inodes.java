@@ -20,6 +20,7 @@ import io.metroon.fuse.kernel.Operations.Status;
 import io.metroon.fuse.kernel.SystemCall;
 import java.time.Instant;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Shows the attributes of nodes to the kernel, and changes them. */
 public record Inodes(Cache cache, Remote remote, Owners owners) {
@@ -105,6 +106,10 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
 
     /** What the cluster must set for a request of the kernel. */
     public Attributes wanted(Caller caller, Node node, Changes changes) {
+        return wanted(caller, node, changes, () -> remote.stat(node));
+    }
+
+    private Attributes wanted(Caller caller, Node node, Changes changes, Supplier<Stat> before) {
         Attributes wanted = Attributes.NONE;
         if (changes.uid() != null) {
             wanted = wanted.owner(owners.name(true, changes.uid()));
@@ -129,19 +134,14 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         }
         if (changes.mode() != null) {
             wanted = wanted.mode(changes.mode() & Stats.PERMISSIONS);
-        } else if (!node.stat.isDirectory()) {
-            wanted = withoutPrivileges(caller, node, changes, wanted);
+        } else if (!node.stat.isDirectory() && !changes.setsOnlyTimes()) {
+            wanted = withoutPrivileges(caller, node, before.get(), changes, wanted);
         }
         return wanted;
     }
 
-    private Attributes withoutPrivileges(Caller caller, Node node, Changes changes, Attributes wanted) {
-        // A request without changes is chown(2) with two ids of -1, or comes before a change of the content.
-        boolean empty = wanted.equals(Attributes.NONE);
-        if (!empty && changes.size() == null && changes.uid() == null && changes.gid() == null) {
-            return wanted;
-        }
-        Stat stat = remote.stat(node);
+    private Attributes withoutPrivileges(Caller caller, Node node, Stat stat, Changes changes, Attributes wanted) {
+        boolean empty = changes.isEmpty();
         boolean owns = caller.uid() == 0 || caller.uid() == owners.idOrUnknown(true, stat.owner());
         if (empty
                 && !owns
@@ -154,18 +154,51 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
     }
 
     public static boolean hasPrivileges(Stat stat) {
-        return (stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) != 0
-                || stat.xattrs().containsKey(CAPABILITY);
+        return Stats.hasSetId(stat) || stat.xattrs().containsKey(CAPABILITY);
     }
 
     /** Adds what a write or a new owner must take from a file: its capabilities, and perhaps its set-ID bits. */
-    Attributes withoutPrivileges(Caller caller, Stat stat, boolean clearsSetId, Attributes wanted) {
+    private Attributes withoutPrivileges(Caller caller, Stat stat, boolean clearsSetId, Attributes wanted) {
         if (!owners.clearsSetId()) {
             return wanted;
         }
         int mode = clearsSetId ? owners.withoutSetId(caller, stat) : stat.mode();
         Attributes all = mode == stat.mode() ? wanted : wanted.mode(mode);
         return stat.xattrs().containsKey(CAPABILITY) ? all.removeXattr(CAPABILITY) : all;
+    }
+
+    /** Takes from a file what a change of its content must. Returns whether it had any of that. */
+    boolean dropPrivileges(Request request, Node node, boolean clearsSetId) {
+        if (!owners.clearsSetId()) {
+            return false;
+        }
+        Function<Stat, Attributes> dropped =
+                stat -> withoutPrivileges(request.caller(), stat, clearsSetId, Attributes.NONE);
+        boolean had = !dropped.apply(node.mayHaveGainedPrivileges ? remote.stat(node) : node.stat)
+                .equals(Attributes.NONE);
+        if (had) {
+            update(request.guard(), node, dropped, true);
+        }
+        return had;
+    }
+
+    /**
+     * Makes a change that leaves the size as it is, and returns all attributes. The cluster can only set a whole mode. So a change that
+     * must clear set-ID bits is made under the condition that the cache is right, also if that has none.
+     */
+    Stat change(Request request, Node node, Changes changes) {
+        boolean clears = changes.mode() == null
+                && (changes.clearsSetId() || changes.isEmpty())
+                && owners.clearsSetId()
+                && node.stat.type() == EntryType.FILE;
+        if (!clears || node.isNew()) {
+            return set(request.guard(), node, wanted(request.caller(), node, changes));
+        }
+        settle(node);
+        // What a delegation has made has no version yet.
+        Stat first = node.stat.version() == 0 ? remote.refresh(request.guard(), node) : remote.stat(node);
+        setUntilUnchanged(request.guard(), node, first, seen -> wanted(request.caller(), node, changes, () -> seen));
+        return remote.merged(node, node.stat);
     }
 
     /** Changes attributes, and returns all. */
@@ -178,15 +211,19 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
                             .execute(new Operation.SetAttributes(path, false, wanted, Precondition.NONE))
                             .entry();
                 }
-                if (!owners.servesManyUsers() && (wanted.mode() != null || wanted.group() != null)) {
-                    // Those who have it open for reading keep their right.
-                    remote.files.keep(node.inode);
-                }
+                keepReaders(node, wanted);
                 return remote.files.setAttributes(node.inode, path, wanted);
             });
             cache.learn(node, stat, ticket);
             return stat;
         });
+    }
+
+    /** Those who have a file open for reading keep their right. */
+    private void keepReaders(Node node, Attributes wanted) {
+        if (!owners.servesManyUsers() && (wanted.mode() != null || wanted.group() != null)) {
+            remote.files.keep(node.inode);
+        }
     }
 
     /**
@@ -200,20 +237,25 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
             return;
         }
         settle(node);
-        while (!setIfUnchanged(guard, node, remote.refresh(guard, node), change)) {
+        setUntilUnchanged(guard, node, remote.refresh(guard, node), change);
+    }
+
+    private void setUntilUnchanged(Guard guard, Node node, Stat first, Function<Stat, Attributes> change) {
+        for (Stat seen = first; !setIfUnchanged(guard, node, seen, change); seen = remote.refresh(guard, node)) {
             guard.check();
         }
     }
 
     private boolean setIfUnchanged(Guard guard, Node node, Stat seen, Function<Stat, Attributes> change) {
         return remote.changing(() -> remote.atFile(guard, node, path -> {
+            Attributes wanted = change.apply(seen);
+            keepReaders(node, wanted);
             Ticket ticket = cache.ticket();
             try {
                 cache.learn(
                         node,
                         remote.client
-                                .execute(new Operation.SetAttributes(
-                                        path, false, change.apply(seen), Precondition.unchanged(seen)))
+                                .execute(new Operation.SetAttributes(path, false, wanted, Precondition.unchanged(seen)))
                                 .entry(),
                         ticket);
                 return true;
