@@ -141,6 +141,13 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
                 .join();
     }
 
+    /** Moves the log clock on, with a command that changes nothing else. */
+    void pass(Duration time) {
+        byte[] command = CommandCodec.encode(
+                new Command.RaiseLevel(FeatureLevel.NEWEST), null, logClockMillis() + time.toMillis());
+        CompletableFuture.runAsync(() -> apply(command), applyThread).join();
+    }
+
     private RevisionedReply apply(byte[] command) {
         RevisionedReply reply = namespace.apply(namespace.revision() + 1, clockMillis.getAsLong(), command);
         namespace.changes().tell(applyThread);

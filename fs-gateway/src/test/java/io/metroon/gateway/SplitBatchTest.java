@@ -30,6 +30,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Batches that need more work than one log entry may do: each of their changes copies 64 KiB for a snapshot. */
 @Tag("full")
@@ -147,6 +149,37 @@ class SplitBatchTest {
                         ServiceException.class,
                         e -> assertThat(e.kind()).isEqualTo(ServiceException.Kind.OUTCOME_UNKNOWN));
 
-        assertComplete(run(deletesAndReads(), KEY));
+        RevisionedReply retry = run(deletesAndReads(), KEY);
+        assertComplete(retry);
+        List<Reply.Result> results = ((Reply.Results) retry.reply()).items();
+        assertThat(List.of(
+                        retry.replayed(),
+                        results.get(0).replayed(),
+                        results.get(3 * FILES - 3).replayed()))
+                .containsExactly(false, true, false);
+    }
+
+    /** Makes enough work for several entries, and then deletes a missing file so often that a whole entry has only refusals. */
+    private static Command deletesAndRefusals() {
+        List<Command.Delete> changes = new ArrayList<>();
+        for (int i = 0; i < 3 * FILES; i++) {
+            changes.add(new Command.Delete(path(i < FILES ? "/" + i : "/late"), false, false, Condition.NONE));
+        }
+        return new Command.Batch(
+                changes.stream().map(change -> new Command.Keyed(change, null)).toList());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"key, 11", "session:1.0123456789abcdef/0/1, 1470"})
+    void aLateRetry_executesNoPartAgain(String text, int minutes) {
+        IdempotencyKey key = new IdempotencyKey("", text, new byte[1], "");
+        run(deletesAndRefusals(), key);
+        run(new Command.PutContent(path("/late"), new byte[0], Attributes.NONE, Condition.NONE), null);
+        service.pass(Duration.ofMinutes(minutes));
+
+        RevisionedReply retry = run(deletesAndRefusals(), key);
+
+        assertThat(retry.replayed()).isTrue();
+        assertThat(replies(retry).subList(FILES, 3 * FILES)).allMatch(Refusal.class::isInstance);
     }
 }

@@ -368,11 +368,15 @@ public final class Exchange {
 
     /** Executes changes as one transaction. That of a delegation may have larger writes: see {@link ContentService#writeAll}. */
     public Future<RevisionedReply> executeAll(List<Command> changes, Buffer body) {
-        Function<List<Command>, Future<RevisionedReply>> transaction =
-                all -> execute(new Command.Transaction(all), body);
-        return changes.get(0) instanceof Command.Lease first && first.change() instanceof LeaseChange.Stamp
-                ? contents.writeAll(contentWrite(FilePath.ROOT, Condition.NONE).togetherWith(changes), transaction)
-                : transaction.apply(changes);
+        Command whole = new Command.Transaction(changes);
+        if (!(changes.get(0) instanceof Command.Lease first && first.change() instanceof LeaseChange.Stamp)) {
+            return execute(whole, body);
+        }
+        return audited(
+                contents.writeAll(
+                        contentWrite(FilePath.ROOT, Condition.NONE).togetherWith(changes),
+                        all -> change(guarded(new Command.Transaction(all), Guard.NONE), idempotencyKey(body))),
+                (by, result) -> AuditLog.changed(by, whole, result));
     }
 
     /** Executes a later command of the same request, without the idempotency key, which belongs to the first. */

@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
+import io.metroon.gateway.DirectoryContentStore;
 import io.metroon.gateway.RunningGateway;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.Response;
@@ -15,7 +16,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
@@ -24,6 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
 @ExtendWith(VertxExtension.class)
@@ -145,6 +149,26 @@ class AuditLogTest {
                         "{'user':'root','request':'POST /v1/tokens','operation':'create-token','path':'/','status':200}",
                         "{'user':'root','request':'POST /operators/3','status':204}");
         assertThat(lines.texts).noneMatch(line -> line.contains("sesame"));
+    }
+
+    @Test
+    void aTransactionWhoseChunksAreRefused_hasItsLines(Vertx vertx, @TempDir Path chunks) throws IOException {
+        metroon.close();
+        metroon = new RunningGateway(vertx, new DirectoryContentStore(chunks), 60_000);
+        metroon.service.raiseLevel();
+        addRoot();
+        String reader = metroon.sendJson("POST", "/v1/tokens", "{\"readOnly\":true}", "Authorization", ROOT)
+                .json()
+                .get("token")
+                .asText();
+        lines.texts.clear();
+        String changes = "{'do':[{'op':'stamp','lease':1},{'op':'writeAt','path':'/f','offset':0,'content':'"
+                + Base64.getEncoder().encodeToString(new byte[100_000]) + "'}]}";
+
+        assertThat(sendJson("Bearer " + reader, "POST", "/v1/transactions", changes.replace('\'', '"')))
+                .isEqualTo(403);
+
+        assertThat(written()).hasSize(2).last().asString().contains("'path':'/f','status':403");
     }
 
     @Test

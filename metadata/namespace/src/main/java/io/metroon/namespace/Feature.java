@@ -136,7 +136,9 @@ public enum Feature {
     /** A tree that is too large for one delete is refused for its locks first. */
     LOCKED_LARGE_TREES(14),
     /** Large stored replies have a bound in bytes. Beyond it, keys lose their replies and stay. */
-    BOUNDED_REPLIES(14);
+    BOUNDED_REPLIES(14),
+    /** The later parts of a batch are stored for longer than its first, and the refusal of an anchor is stored like others. */
+    COMPLETE_REPLAYS(14);
 
     private final int level;
 

@@ -14,6 +14,18 @@ import java.util.Arrays;
  *     another client is the same request
  */
 public record IdempotencyKey(String user, String key, byte[] fingerprint, String client) {
+    private static final String PART = "part:";
+
+    /** The key of a later entry of this batch, by the revision of its first entry and the position of the part's first operation. */
+    public IdempotencyKey ofPart(long firstRevision, int position) {
+        return new IdempotencyKey(user, PART + firstRevision + "/" + position, fingerprint, client);
+    }
+
+    /** Whether it is from {@link #ofPart}. */
+    public boolean isOfPart() {
+        return key.startsWith(PART);
+    }
+
     @Override
     public boolean equals(Object other) {
         return other instanceof IdempotencyKey that

@@ -124,7 +124,7 @@ public final class SplitBatch {
             partItems = 2 * done.items().size();
             for (Reply.Result result : done.items()) {
                 if (!isPostponed(result)) {
-                    add(result);
+                    add(part.replayed() ? new Reply.Result(result.reply(), true) : result);
                 }
             }
         } else {
@@ -190,11 +190,6 @@ public final class SplitBatch {
     }
 
     private @Nullable IdempotencyKey keyOfPart() {
-        if (key == null) {
-            return null;
-        }
-
-        return new IdempotencyKey(
-                key.user(), "part:" + firstRevision + "/" + results.size(), key.fingerprint(), key.client());
+        return key == null ? null : key.ofPart(firstRevision, results.size());
     }
 }

@@ -140,7 +140,7 @@ public final class IdempotencyTable {
         }
         Reply reply = decide.get();
         if (!isOfThisAttempt(reply)) {
-            long expiryMillis = number == 0 ? clock.getAsLong() + lifeMillis(reply) : laneExpiryMillis(last);
+            long expiryMillis = number == 0 ? clock.getAsLong() + lifeMillis(key, reply) : laneExpiryMillis(last);
             byte[] encoded = ReplyCodec.encode(reply, rows.counters().level());
             store(rowKey, client, new KeyRow(expiryMillis, key.fingerprint(), rows.revision(), encoded, number));
         }
@@ -149,13 +149,20 @@ public final class IdempotencyTable {
 
     /**
      * Whether a reply applies to this attempt only: after an expired upload, a retry with the same key uploads new
-     * chunks and may succeed.
+     * chunks and may succeed. The ESTALE of an anchor has a path.
      */
-    private static boolean isOfThisAttempt(Reply reply) {
-        return reply instanceof Refusal refusal && refusal.code() == ErrorCode.ESTALE;
+    private boolean isOfThisAttempt(Reply reply) {
+        return reply instanceof Refusal refusal
+                && refusal.code() == ErrorCode.ESTALE
+                && (refusal.path() == null || !rows.has(Feature.COMPLETE_REPLAYS));
     }
 
-    private long lifeMillis(Reply reply) {
+    private long lifeMillis(IdempotencyKey key, Reply reply) {
+        if (key.isOfPart() && rows.has(Feature.COMPLETE_REPLAYS)) {
+            // A retry executes the parts that it doesn't find, so none may expire or make room before the key or lane
+            // of the batch.
+            return laneMillisMax() + 1;
+        }
         boolean brief = rows.has(Feature.BRIEF_REFUSALS) && isRefused(reply);
         return brief ? storedMillisMin() : limits.idempotencyKeyLifeMillis();
     }
@@ -164,7 +171,11 @@ public final class IdempotencyTable {
     private long laneExpiryMillis(byte @Nullable [] last) {
         long needed = clock.getAsLong() + limits.idempotencyKeyLifeMillis();
         long stored = last == null ? 0 : KeyRow.expiryMillis(last);
-        return stored >= needed ? stored : needed + limits.idempotencyKeyLifeMillis() / EXPIRY_MOVES;
+        return stored >= needed ? stored : clock.getAsLong() + laneMillisMax();
+    }
+
+    private long laneMillisMax() {
+        return limits.idempotencyKeyLifeMillis() + limits.idempotencyKeyLifeMillis() / EXPIRY_MOVES;
     }
 
     private long storedMillisMin() {

@@ -8,6 +8,8 @@ import static io.metroon.namespace.machine.Tester.key;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Command.RenameMode;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.IdempotencyKey;
 import io.metroon.namespace.Query;
@@ -16,6 +18,7 @@ import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
@@ -62,6 +65,21 @@ class IdempotencyTest {
         assertThat(again.detail()).isEqualTo("/no: no such file or directory");
         assertThat(second.replayed()).isTrue();
         assertThat(tester.exists("/no/a")).isFalse();
+    }
+
+    @Test
+    void theRefusalOfAnAnchor_isReplayed_whenItsDirectoryIsBack() {
+        Tester newest = new Tester();
+        long inode = newest.must(directory("/d")).inode();
+        newest.must(file("/d/f"), Tester.rename("/d", "/away", RenameMode.REPLACE));
+        Command anchored =
+                new Command.Delete(Tester.path("/d/f").with(new Anchor.Inode(1, inode)), false, false, Condition.NONE);
+        assertThat(((Refusal) newest.apply(anchored, key("k")).reply()).code()).isEqualTo(ErrorCode.ESTALE);
+        newest.must(Tester.rename("/away", "/d", RenameMode.REPLACE));
+
+        assertThat(newest.apply(anchored, key("k")).replayed()).isTrue();
+
+        assertThat(newest.exists("/d/f")).isTrue();
     }
 
     @Test
