@@ -86,6 +86,11 @@ final class Applier<R> {
         return machine.report();
     }
 
+    /** See {@link StateMachine#isShortOfSpace}; on any lane. */
+    boolean isShortOfSpace() {
+        return machine.isShortOfSpace();
+    }
+
     /** See {@link StateMachine#failedSlot}; on any lane. */
     long failedSlot() {
         return machine.failedSlot();

@@ -36,6 +36,7 @@ final class HealthReports {
     private final List<StateChecksum> unsent = new ArrayList<>();
     private DiskSpace room = DiskSpace.AMPLE;
     private boolean quarantined;
+    private boolean stalled;
     private long now;
     private long dueAt = FIRST_TICKS;
 
@@ -79,6 +80,11 @@ final class HealthReports {
         quarantined = is;
     }
 
+    /** See {@link StateMachine#isShortOfSpace}. */
+    void stalled(boolean is) {
+        stalled = is;
+    }
+
     void mark(StateChecksum mark) {
         unsent.add(mark);
         if (unsent.size() > HealthReport.MARKS_MAX) {
@@ -88,7 +94,8 @@ final class HealthReports {
 
     /** This node's report, given up to which LSN its log is durable. */
     HealthReport report(long durableLsn, long needsLogAfter) {
-        HealthReport report = new HealthReport(room, quarantined, unsent, machine.get(), durableLsn, needsLogAfter);
+        HealthReport report =
+                new HealthReport(room, quarantined || stalled, unsent, machine.get(), durableLsn, needsLogAfter);
         unsent.subList(0, Math.max(0, unsent.size() - 1)).clear();
         return report;
     }
@@ -108,7 +115,7 @@ final class HealthReports {
 
     /** Whether this node should not lead. */
     boolean shouldNotLead() {
-        return room != DiskSpace.AMPLE || quarantined;
+        return room != DiskSpace.AMPLE || quarantined || stalled;
     }
 
     /** Whether a node recently reported that it is able to lead. */

@@ -54,6 +54,7 @@ final class NodeHealth<R> {
     private String shortOfSpace = "";
     private String waiting = "";
     private boolean wasRebuilt;
+    private boolean wasShort;
     private int leader;
     private int ticksToHandOver;
     private int reportsSinceLook;
@@ -187,6 +188,10 @@ final class NodeHealth<R> {
 
     private void report(boolean rests) {
         reports.reported();
+        // A shortage of a moment, as of file descriptors, is not worth another leader.
+        boolean isShort = applier.isShortOfSpace();
+        reports.stalled(isShort && wasShort);
+        wasShort = isShort;
         if (!rests || isUnwell() || ++reportsSinceLook >= REPORTS_A_LOOK_AT_REST) {
             reportsSinceLook = 0;
             watch.look(environment.logLane());

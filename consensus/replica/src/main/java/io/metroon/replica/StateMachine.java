@@ -72,6 +72,11 @@ public interface StateMachine<R> {
         return Long.MAX_VALUE;
     }
 
+    /** Whether its state waits for room on the disk, so that {@link #apply} blocks or soon will. Such a node should not lead. On any thread. */
+    default boolean isShortOfSpace() {
+        return false;
+    }
+
     /** A majority has another state. Until {@link #rebuilt}, a restart must not continue with this one, however the process ends. */
     default void foundWrong() {}
 

@@ -124,6 +124,23 @@ class DiskFaultTest {
     }
 
     @Test
+    void aLeaderWhoseStateCannotBeWritten_handsOverToANodeWhoseStateCan(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
+            int first = leader(cluster, 1);
+            int sound = first % 3 + 1;
+            cluster.node(sound % 3 + 1).machine.beShortOfSpace();
+            cluster.node(first).machine.beShortOfSpace();
+
+            await().atMost(SETTLE).until(() -> leader(cluster, sound) == sound);
+
+            await().atMost(SETTLE)
+                    .ignoreExceptions()
+                    .untilAsserted(() -> propose(cluster.node(sound), "more", SpaceEffect.GROWS)
+                            .join());
+        }
+    }
+
+    @Test
     void whenTheDisksOfAMajorityAreFull_writesAreRefused_butReadsAndDeletesWork(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
             cluster.faults(1).leave(1 << 20);

@@ -22,6 +22,7 @@ final class Ledger implements StateMachine<Long> {
     private long slot;
     private String failing = "";
     private volatile long failedSlot;
+    private volatile boolean shortOfSpace;
 
     Ledger() {
         this(Optional.empty());
@@ -59,6 +60,15 @@ final class Ledger implements StateMachine<Long> {
     synchronized Ledger failing(String command) {
         failing = command;
         return this;
+    }
+
+    void beShortOfSpace() {
+        shortOfSpace = true;
+    }
+
+    @Override
+    public boolean isShortOfSpace() {
+        return shortOfSpace;
     }
 
     @Override

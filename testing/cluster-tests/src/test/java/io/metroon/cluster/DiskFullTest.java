@@ -10,6 +10,8 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -128,6 +130,49 @@ class DiskFullTest {
                 }
             }
         }
+    }
+
+    /** Empty files fill the store's memory long before the log needs another file. */
+    @Test
+    void aLeaderWithoutInodes_isReplaced_whileItsLogStillHasRoom() throws Exception {
+        try (TestCluster cluster = TestCluster.start(3)) {
+            int leader = cluster.awaitLeader();
+            cluster.killAll();
+            try (SmallDisk disk = small(cluster, leader)) {
+                try {
+                    cluster.reviveAll();
+                    cluster.awaitReady();
+                    lead(cluster, leader);
+                    awaitStatus(cluster, leader, "/first", 201);
+                    disk.useUpInodes();
+                    int other = leader % 3 + 1;
+                    for (int round = 0; !status(cluster, leader).contains("can't write a file"); round++) {
+                        createMany(cluster, other, round);
+                    }
+
+                    Awaitility.await().atMost(SETTLE).until(() -> cluster.awaitLeader() != leader);
+
+                    assertThat(status(cluster, leader)).doesNotContain("the disk is");
+                    awaitStatus(cluster, other, "/elsewhere", 201);
+                } finally {
+                    cluster.killAll();
+                }
+            }
+        }
+    }
+
+    private static String status(TestCluster cluster, int node) throws IOException {
+        return cluster.http().send("GET", cluster.url(node) + "/v1/cluster").text();
+    }
+
+    private static void createMany(TestCluster cluster, int node, int round) throws IOException {
+        String batch = IntStream.range(0, 500)
+                .mapToObj(i -> "{\"op\":\"create\",\"path\":\"/" + round + "-" + i + "\"}")
+                .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+        Http.Answer answer = cluster.http().send("POST", cluster.url(node) + "/v1/batch", batch, Map.of());
+        // The last batch can meet the change of leader.
+        assertThat(answer.status()).as(answer.text()).isIn(200, 503, 504);
+        assertThat(round).isLessThan(2_000);
     }
 
     private static void lead(TestCluster cluster, int wanted) {

@@ -1,10 +1,12 @@
 package io.metroon.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -55,6 +57,17 @@ final class SmallDisk implements AutoCloseable {
         } catch (IOException e) {
             assertThat(Files.getFileStore(home).getUsableSpace()).as("%s", e).isLessThan(STEP_BYTES);
         }
+    }
+
+    /** Makes empty files until it has no inode left. */
+    void useUpInodes() throws IOException {
+        Files.createDirectory(filler);
+        assertThatThrownBy(() -> {
+                    for (int i = 0; i < Integer.MAX_VALUE; i++) {
+                        Files.createFile(filler.resolve(Integer.toString(i)));
+                    }
+                })
+                .isInstanceOf(FileSystemException.class);
     }
 
     void makeRoom() throws IOException {

@@ -7,7 +7,7 @@ import java.util.List;
  * doesn't depend on them.
  *
  * @param room free space of its disk
- * @param quarantined whether its state was found to be wrong: it votes, but answers no requests
+ * @param quarantined whether its state was found to be wrong, or can't be written: it votes, but should neither lead nor supply a state
  * @param marks checksums of its state, newest last: those that it has not sent yet, and always the newest
  * @param machine the report of its state machine
  * @param durableLsn up to which its log is durable; negative from a release that doesn't report it

@@ -298,6 +298,11 @@ public final class Namespace implements AutoCloseable {
         return answer;
     }
 
+    /** Whether the store can't write a file, for which commands will wait. On any thread. */
+    public boolean isShortOfSpace() {
+        return !store.shortage().isEmpty();
+    }
+
     private RevisionedReply execute(long revision, long stampMillis, CommandCodec.Request request) {
         // Raising the feature level writes no rows. So an empty cluster needn't reserve space in each table for it.
         if (!(request.command() instanceof Command.RaiseLevel)) {
