@@ -20,10 +20,12 @@ import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Changes;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -164,6 +166,51 @@ class ChangedRightsTest {
         kernel.close(file);
 
         assertThat(rest.stat("/f").mode()).isEqualTo(0700);
+    }
+
+    /** Each attempt finds that the other client has written again. */
+    @Test
+    void aChown_endsWhileAnotherClientKeepsWriting() {
+        here.network.holdChanges();
+        CompletableFuture<Void> chown = CompletableFuture.runAsync(() -> kernel.change(ROOT, "f", owner(USERS.get(0))));
+
+        for (int attempt = 0; attempt < 2; attempt++) {
+            await().until(here.network::holds);
+            rest.putContent("/f", new byte[attempt]);
+            here.network.passHeldRequests();
+        }
+
+        assertThat(chown).succeedsWithin(Duration.ofSeconds(10));
+        assertThat(rest.stat("/f").owner()).isEqualTo("" + USERS.get(0).uid());
+    }
+
+    /** The mount can see neither its capabilities nor its further groups, by which the kernel has let it pass. */
+    @Test
+    void aCallerThatTheKernelHasCheckedByTheCurrentRights_passes() {
+        Caller unseen = Machine.unseen(USERS.get(0));
+        long file = kernel.open(ROOT, "f", ModelKernel.O_RDONLY).node();
+        here.operations().change(USERS.get(0), file, mode(0664));
+        unseen(Attributes.NONE.mode(0660));
+        see();
+        kernel.clock.skip(Duration.ofMinutes(1));
+        kernel.rest();
+
+        here.operations()
+                .change(unseen, file, new Changes(null, null, null, null, Operations.NOW, Operations.NOW, false));
+
+        assertThatThrownBy(() -> here.operations().change(unseen, file, mode(0666)))
+                .hasMessage("EPERM");
+    }
+
+    @Test
+    void aKernelBefore5_11_clearsASetIdBitInTheNameOfAWriter() {
+        unseen(Attributes.NONE.owner("root").mode(04777));
+        see();
+        Descriptor file = kernel.open(NOBODY, "f", ModelKernel.O_WRONLY);
+
+        here.operations().change(NOBODY, file.node(), mode(0777));
+
+        assertThat(rest.stat("/f").mode()).isEqualTo(0777);
     }
 
     @Test

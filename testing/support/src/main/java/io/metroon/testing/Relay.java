@@ -78,6 +78,13 @@ public final class Relay implements AutoCloseable {
         gate = CompletableFuture.completedFuture(null);
     }
 
+    /** Lets the requests pass that are held now, and holds the next ones. */
+    public void passHeldRequests() {
+        CompletableFuture<Void> held = gate;
+        gate = new CompletableFuture<>();
+        held.complete(null);
+    }
+
     public void holdReplies() {
         replyGate = new CompletableFuture<>();
     }

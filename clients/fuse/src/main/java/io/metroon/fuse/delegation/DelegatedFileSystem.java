@@ -249,11 +249,11 @@ public final class DelegatedFileSystem extends Forwarding<Request> {
 
     @Override
     public Xattrs<Request> xattrs() {
-        return new ExtendedAttributes(cache, remote, inodes, reasons, (guard, node, change, atomic) -> {
+        return new ExtendedAttributes(cache, remote, inodes, reasons, (guard, node, change, basis) -> {
             grants.note(node, true);
             reads.confirm(node);
             if (local.set(guard, node, change).isEmpty()) {
-                setting(node, returning(() -> inodes.update(guard, node, change, atomic)));
+                setting(node, returning(() -> inodes.update(guard, node, change, basis)));
             } else {
                 node.inKernel.listSet(node.stat);
             }

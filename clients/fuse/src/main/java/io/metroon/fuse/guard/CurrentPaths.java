@@ -215,7 +215,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         Function<Request, Status> change =
                 request -> node.inKernel.changingItself(changes, () -> next.change(request, id, changes));
         if (changes.size() == null) {
-            return changes.isEmpty()
+            return changes.isEmpty() || clearsSetIdForWrite(node, changes)
                     ? setting(caller, new End(node, 0), change)
                     : settingAsOwner(caller, node, changes.onlyTouches(), change);
         }
@@ -229,10 +229,25 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         return isOpen(end.node()) ? fenced(caller, end.node(), change) : resolving(caller, List.of(end), change);
     }
 
+    /** Before Linux 5.11 the kernel sends that in the name of the writer. */
+    private boolean clearsSetIdForWrite(Node file, Changes changes) {
+        Integer mode = changes.mode();
+        if (mode == null
+                || changes.uid() != null
+                || changes.gid() != null
+                || file.writers == 0
+                || !Stats.hasSetId(file.stat)) {
+            return false;
+        }
+        int before = remote.stat(file).mode();
+        int differing = (mode ^ before) & Stats.PERMISSIONS;
+        return differing != 0 && (differing & before & (Stats.SET_USER | Stats.SET_GROUP)) == differing;
+    }
+
     private <T> T settingAsOwner(Caller caller, Node node, boolean touches, Function<Request, T> change) {
         boolean open = isOpen(node);
         Function<Request, T> checked = request -> {
-            checks.requireOwner(request, node, !open || node.isNew(), touches);
+            checks.requireOwner(request, node, !open || node.isNew(), touches, periods.walksUnsureSince());
             return change.apply(request);
         };
         return open ? fenced(caller, node, checked) : resolving(caller, List.of(new End(node, 0)), checked);

@@ -13,6 +13,7 @@ import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.cache.NodeTable;
 import io.metroon.fuse.cache.Stats;
+import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -96,9 +97,10 @@ public record KernelChecks(
      * those attributes.
      *
      * @param confirmed whether the cache's owner will do, as when the change itself confirms it
-     * @param touches whether it only sets the times to now, which all writers may: EACCES
+     * @param touches whether it only sets the times to now, which all writers may: EACCES. For that the kernel does ask again, so only
+     *     changes since a time count
      */
-    void requireOwner(Request request, Node node, boolean confirmed, boolean touches) {
+    void requireOwner(Request request, Node node, boolean confirmed, boolean touches, long since) {
         Caller caller = request.caller();
         Predicate<Stat> allows = stat -> owns(caller, stat) || (touches && owners.allows(caller, stat, WRITE));
         if (!concern(caller) || !node.isLive() || (confirmed && allows.test(node.stat))) {
@@ -108,13 +110,13 @@ public record KernelChecks(
         if (allows.test(now)) {
             return;
         }
-        // The capabilities of a thread outside the mount's container are unknown. It has some if the kernel has checked
-        // by these rights.
-        boolean capable = caller.pid() == 0
-                ? node.inKernel.agreesWith(now)
-                        && !node.inKernel.rightsChanged().happened()
-                : caller.overridesOwner() || (touches && caller.overridesRights());
-        if (!capable) {
+        // The kernel also knows groups and capabilities that the mount can't see, as outside its container.
+        Stat shown = node.inKernel.attributes();
+        Moment changed = node.inKernel.rightsChanged();
+        boolean checked = shown != null
+                && Stats.haveSameRights(shown, now)
+                && !(touches ? changed.isAfter(since) : changed.happened());
+        if (!checked && !caller.overridesOwner() && !(touches && caller.overridesRights())) {
             throw (touches ? Errno.EACCES : Errno.EPERM).exception();
         }
     }

@@ -11,6 +11,7 @@ import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.plain.Inodes.Basis;
 import io.metroon.fuse.plain.Reason.Need;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -34,7 +35,7 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Reas
     private static final String LATIN_1 = "\uFFFD";
 
     public interface Setter {
-        void accept(Guard guard, Node node, Function<Stat, Attributes> change, boolean atomic);
+        void accept(Guard guard, Node node, Function<Stat, Attributes> change, Basis basis);
     }
 
     @Override
@@ -85,7 +86,7 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Reas
                         }
                         return Attributes.NONE.xattr(stored, Octets.of(value));
                     },
-                    flags != 0 || setsMode);
+                    flags != 0 ? Basis.ALL : setsMode ? Basis.MODE : Basis.NOTHING);
         } catch (ErrnoException refused) {
             // E2BIG is for one value, which the kernel has checked.
             throw refused.errno() == Errno.E2BIG ? Errno.ENOSPC.exception() : refused;
@@ -103,7 +104,11 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Reas
             if (!has(request.guard(), node, stored)) {
                 throw Errno.ENODATA.exception();
             }
-            setter.accept(request.guard(), node, now -> setsMode ? wanted.mode(now.mode()) : wanted, setsMode);
+            setter.accept(
+                    request.guard(),
+                    node,
+                    now -> setsMode ? wanted.mode(now.mode()) : wanted,
+                    setsMode ? Basis.MODE : Basis.NOTHING);
         } catch (ErrnoException failed) {
             if (failed.errno() != Errno.ENODATA || acl(stored).isEmpty()) {
                 throw failed;

@@ -177,7 +177,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         boolean had = !dropped.apply(node.mayHaveGainedPrivileges ? remote.stat(node) : node.stat)
                 .equals(Attributes.NONE);
         if (had) {
-            update(request.guard(), node, dropped, true);
+            update(request.guard(), node, dropped, Basis.MODE);
         }
         return had;
     }
@@ -194,10 +194,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         if (!clears || node.isNew()) {
             return set(request.guard(), node, wanted(request.caller(), node, changes));
         }
-        settle(node);
-        // What a delegation has made has no version yet.
-        Stat first = node.stat.version() == 0 ? remote.refresh(request.guard(), node) : remote.stat(node);
-        setUntilUnchanged(request.guard(), node, first, seen -> wanted(request.caller(), node, changes, () -> seen));
+        update(request.guard(), node, seen -> wanted(request.caller(), node, changes, () -> seen), Basis.MODE);
         return remote.merged(node, node.stat);
     }
 
@@ -226,23 +223,31 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         }
     }
 
-    /**
-     * Makes a change that depends on the attributes.
-     *
-     * @param atomic whether it must take effect on exactly those that it has seen
-     */
-    public void update(Guard guard, Node node, Function<Stat, Attributes> change, boolean atomic) {
-        if (!atomic) {
+    /** Which of the attributes that a change was made from must still hold when it takes effect. */
+    public enum Basis {
+        NOTHING,
+        MODE,
+        ALL
+    }
+
+    /** Makes a change that depends on the attributes. */
+    public void update(Guard guard, Node node, Function<Stat, Attributes> change, Basis basis) {
+        if (basis == Basis.NOTHING) {
             set(guard, node, change.apply(remote.stat(node)));
             return;
         }
         settle(node);
-        setUntilUnchanged(guard, node, remote.refresh(guard, node), change);
-    }
-
-    private void setUntilUnchanged(Guard guard, Node node, Stat first, Function<Stat, Attributes> change) {
-        for (Stat seen = first; !setIfUnchanged(guard, node, seen, change); seen = remote.refresh(guard, node)) {
+        // What a delegation has made has no version yet.
+        Stat seen = basis == Basis.ALL || node.stat.version() == 0 ? remote.refresh(guard, node) : remote.stat(node);
+        while (!setIfUnchanged(guard, node, seen, change)) {
             guard.check();
+            int mode = seen.mode();
+            seen = remote.refresh(guard, node);
+            if (basis == Basis.MODE && seen.mode() == mode) {
+                // A condition can only name the version. It would never hold while another client keeps writing.
+                set(guard, node, change.apply(seen));
+                return;
+            }
         }
     }
 
