@@ -233,7 +233,7 @@ final class NodeHealth<R> {
     private Optional<Integer> fitter(CoreView view) {
         EpochConfig epoch = loop.epoch();
         return members().stream()
-                .filter(node -> epoch.isVoter(node) && reports.mayLead(node))
+                .filter(node -> epoch.mayLead(node) && reports.mayLead(node))
                 .max(Comparator.comparingLong(node -> view.ackUpTo().getOrDefault(node, 0L)));
     }
 

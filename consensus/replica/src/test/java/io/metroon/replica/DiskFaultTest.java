@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.consensus.epoch.Member;
+import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.replica.disk.NoSpaceException;
 import io.metroon.replica.health.DiskSpace;
 import io.metroon.replica.health.SpaceEffect;
@@ -137,6 +139,26 @@ class DiskFaultTest {
                     .ignoreExceptions()
                     .untilAsserted(() -> propose(cluster.node(sound), "more", SpaceEffect.GROWS)
                             .join());
+        }
+    }
+
+    @Test
+    void aLeaderThatHandsOver_passesOverAWitness(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
+            int first = leader(cluster, 1);
+            int witness = first == 1 ? 2 : 1;
+            int heir = 6 - first - witness;
+            Replica<Long> replica = cluster.node(first).replica;
+            replica.reconfigure(new MembershipChange.SetRole(witness, Member.Role.WITNESS), SETTLE)
+                    .join();
+            await().atMost(SETTLE).until(() -> !replica.epoch().mayLead(witness) && leader(cluster, first) != 0);
+
+            int stalled = leader(cluster, first);
+            int next = first + heir - stalled;
+
+            cluster.node(stalled).machine.beShortOfSpace();
+
+            await().atMost(SETTLE).until(() -> leader(cluster, next) == next);
         }
     }
 
