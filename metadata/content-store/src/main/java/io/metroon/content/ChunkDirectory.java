@@ -40,9 +40,11 @@ public final class ChunkDirectory {
     private static final String UNFINISHED = "unfinished";
     private static final String DAMAGED = "damaged";
 
-    /** Eight blocks. A channel would copy each array through such a buffer anyway. */
-    private static final ThreadLocal<ByteBuffer> BUFFER = ThreadLocal.withInitial(
-            () -> ByteBuffer.allocateDirect((int) ChunkFormat.fileBytes(8 * ChunkFormat.BLOCK_BYTES)));
+    private static final int BUFFERED_BYTES = 8 * ChunkFormat.BLOCK_BYTES;
+
+    /** A channel would copy each array through such a buffer anyway. */
+    private static final ThreadLocal<ByteBuffer> BUFFER =
+            ThreadLocal.withInitial(() -> ByteBuffer.allocateDirect((int) ChunkFormat.fileBytes(BUFFERED_BYTES)));
 
     /** About 2 MiB of heap. With more damage, each look asks the disk. */
     private static final int DAMAGED_MAX = 16_384;
@@ -320,14 +322,17 @@ public final class ChunkDirectory {
     private byte[] read(Chunk chunk, int offset, int length, FileChannel channel, boolean keeps) throws IOException {
         boolean kept = false;
         try {
-            ChunkFormat.Span span = ChunkFormat.span(chunk, offset, length);
-            ByteBuffer blocks = span.bytes() <= BUFFER.get().capacity()
-                    ? BUFFER.get().clear().limit(span.bytes())
-                    : ByteBuffer.allocate(span.bytes());
-            if (read(channel, span.position(), blocks).hasRemaining()) {
-                throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file was cut");
+            byte[] bytes = new byte[length];
+            for (int from = offset; from < offset + length; ) {
+                int count = Math.min(offset + length - from, BUFFERED_BYTES - from % ChunkFormat.BLOCK_BYTES);
+                ChunkFormat.Span span = ChunkFormat.span(chunk, from, count);
+                ByteBuffer blocks = BUFFER.get().clear().limit(span.bytes());
+                if (read(channel, span.position(), blocks).hasRemaining()) {
+                    throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file was cut");
+                }
+                ChunkFormat.decode(chunk, from, count, blocks, bytes, from - offset);
+                from += count;
             }
-            byte[] bytes = ChunkFormat.decode(chunk, offset, length, blocks);
             kept = keeps;
             return bytes;
         } finally {

@@ -161,16 +161,22 @@ public final class ChunkFormat {
     }
 
     static byte[] decode(Chunk chunk, int offset, int length, ByteBuffer blocks) throws ContentStoreException {
-        Span span = span(chunk, offset, length);
         byte[] bytes = new byte[length];
+        decode(chunk, offset, length, blocks, bytes, 0);
+        return bytes;
+    }
+
+    /** The same into an array, from a position in it on. */
+    static void decode(Chunk chunk, int offset, int length, ByteBuffer blocks, byte[] bytes, int start)
+            throws ContentStoreException {
+        Span span = span(chunk, offset, length);
         for (int block = span.block(), at = 0; at < span.bytes(); block++, at += BLOCK_BYTES + CRC_BYTES) {
             int held = Math.min(BLOCK_BYTES, chunk.length() - block * BLOCK_BYTES);
             requireChecksum(chunk, block, blocks, at, held);
             int from = Math.max(offset, block * BLOCK_BYTES);
             int to = Math.min(offset + length, block * BLOCK_BYTES + held);
-            blocks.get(at + from - block * BLOCK_BYTES, bytes, from - offset, to - from);
+            blocks.get(at + from - block * BLOCK_BYTES, bytes, start + from - offset, to - from);
         }
-        return bytes;
     }
 
     /**

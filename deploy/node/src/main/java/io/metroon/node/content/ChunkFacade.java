@@ -16,8 +16,10 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.node.disk.DiskRoom;
 import io.metroon.node.peer.PeerGuard;
 import io.vertx.core.Future;
+import io.vertx.core.WorkerExecutor;
 import io.vertx.core.http.HttpMethod;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +35,10 @@ final class ChunkFacade implements Facade {
     /** Present if the chunk comes from packing. */
     static final String PACKED = "metroon-chunk-packed";
 
-    /** A disk doesn't answer. Unlike 503 this is not tried again at once, and unlike 500 it doesn't say that the chunk is absent. */
+    /** The node has no intact copy. */
+    static final int NOT_SOUND = 500;
+
+    /** A disk doesn't answer, or something unexpected has failed. Unlike 503 this is not tried again at once, and unlike 500 it doesn't say that the chunk is absent. */
     private static final int DISK_FAILS = 409;
 
     private static final String MEDIA_TYPE = "application/octet-stream";
@@ -41,9 +46,11 @@ final class ChunkFacade implements Facade {
     private final OwnDisk disk;
     private final PeerGuard guard;
     private final HeapBudget budget;
+    private final WorkerExecutor threads;
 
-    /** {@code guard} lets in the other nodes. */
-    ChunkFacade(OwnDisk disk, PeerGuard guard, HeapBudget budget) {
+    /** {@code guard} lets in the other nodes. The threads are for the disk alone, which may hang. */
+    ChunkFacade(OwnDisk disk, PeerGuard guard, HeapBudget budget, WorkerExecutor threads) {
+        this.threads = threads;
         this.disk = disk;
         this.guard = guard;
         this.budget = budget;
@@ -73,7 +80,7 @@ final class ChunkFacade implements Facade {
     private Future<Response> get(Exchange call) {
         Chunk chunk = chunk(call);
         reserve(chunk);
-        return call.onWorker(() -> {
+        return onDisk(() -> {
                     byte[] bytes = disk.read(chunk, 0, chunk.length());
                     return Response.whole(Response.OK, MEDIA_TYPE, Buffers.wrap(bytes))
                             .with(CHECKSUM, Hashes.checksum(chunk, ChunkBytes.of(bytes)));
@@ -88,7 +95,7 @@ final class ChunkFacade implements Facade {
         String checksum = call.headers().get(CHECKSUM);
         DiskRoom.Purpose purpose = call.headers().contains(PACKED) ? DiskRoom.Purpose.PACKING : DiskRoom.Purpose.UPLOAD;
         return body(call, chunk)
-                .compose(body -> call.onWorker(() -> {
+                .compose(body -> onDisk(() -> {
                     disk.write(chunk, intact(chunk, body, checksum), purpose);
                     return Response.empty(Response.NO_CONTENT);
                 }))
@@ -96,10 +103,15 @@ final class ChunkFacade implements Facade {
                 .onComplete(done -> budget.release(chunk.length()));
     }
 
+    private Future<Response> onDisk(Callable<Response> access) {
+        return threads.executeBlocking(access, false);
+    }
+
     private static Future<Response> ofDisk(Throwable failure) {
-        return failure instanceof ContentStoreException known && known.kind() == Kind.UNAVAILABLE
-                ? Future.succeededFuture(Response.empty(DISK_FAILS))
-                : Future.failedFuture(failure);
+        boolean saysNothing = failure instanceof ContentStoreException known
+                ? known.kind() == Kind.UNAVAILABLE
+                : HttpErrors.of(failure).status() == NOT_SOUND;
+        return saysNothing ? Future.succeededFuture(Response.empty(DISK_FAILS)) : Future.failedFuture(failure);
     }
 
     private Future<ChunkBytes> body(Exchange call, Chunk chunk) {

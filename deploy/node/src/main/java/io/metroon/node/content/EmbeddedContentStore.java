@@ -50,6 +50,7 @@ final class EmbeddedContentStore implements ContentStore {
     private static final int SCRUB_TURNS_MAX = 8;
 
     private static final int CONNECTIONS_MAX = 8;
+    private static final int PEER_THREADS = 2 * CONNECTIONS_MAX;
     // Long enough for all chunks in flight on a slow disk, and less than a client waits. A majority of faster nodes
     // does not wait for it.
     private static final long TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(55);
@@ -60,6 +61,7 @@ final class EmbeddedContentStore implements ContentStore {
     private final Supplier<Members> members;
     private final WorkerExecutor clientThreads;
     private final WorkerExecutor repairThreads;
+    private final WorkerExecutor peerThreads;
     private final ChunkFacade facade;
     private final ChunkFetches reads;
     private final ChunkFetches repairs;
@@ -86,7 +88,8 @@ final class EmbeddedContentStore implements ContentStore {
         String name = "metroon-" + keys.node();
         clientThreads = vertx.createSharedWorkerExecutor(name + "-content", DISK_THREADS, 1, TimeUnit.MINUTES);
         repairThreads = vertx.createSharedWorkerExecutor(name + "-repair", REPAIRS_MAX, 1, TimeUnit.MINUTES);
-        facade = new ChunkFacade(disk, guard, new HeapBudget(heapBytes));
+        peerThreads = vertx.createSharedWorkerExecutor(name + "-peer-content", PEER_THREADS, 1, TimeUnit.MINUTES);
+        facade = new ChunkFacade(disk, guard, new HeapBudget(heapBytes), peerThreads);
         reads = new ChunkFetches(vertx, peerChunks::get, heapBytes / 2, ChunkFetches.Mode.READ);
         repairs = new ChunkFetches(vertx, forRepairs::get, heapBytes / 2, ChunkFetches.Mode.REPAIR);
     }
@@ -271,5 +274,6 @@ final class EmbeddedContentStore implements ContentStore {
     public void close() {
         clientThreads.close();
         repairThreads.close();
+        peerThreads.close();
     }
 }

@@ -1,15 +1,26 @@
 package io.metroon.node.content;
 
+import io.metroon.namespace.model.Chunk;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
-import java.util.concurrent.atomic.AtomicInteger;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 
-/** A member that receives chunks, with the number that it has not stored yet. Thread-safe. */
+/**
+ * A member that receives chunks. Those that were sent stay on the sender's heap until they are stored or given up, also when their upload has
+ * ended, so they have a bound. Further ones wait only as long as their upload does, whose budget has them. Thread-safe.
+ */
 final class Holder {
-    /** Chunks that one member may have pending: they stay on the sender's heap until they are stored or given up. */
     private static final int OPEN_MAX = 8;
+    private static final long SENT_BYTES_MAX = (long) OPEN_MAX * Chunk.BYTES_MAX;
 
     private final Keeping keeping;
-    private final AtomicInteger open = new AtomicInteger();
+    private final Map<Promise<Void>, OutgoingChunk> waiting = new LinkedHashMap<>();
+    private int sent;
+    private long sentBytes;
 
     Holder(Keeping keeping) {
         this.keeping = keeping;
@@ -23,12 +34,68 @@ final class Holder {
     }
 
     /** Whether it has too many chunks pending, so that it gets only those that need it for a majority. */
-    boolean lags() {
-        return open.get() >= OPEN_MAX;
+    synchronized boolean lags() {
+        return sent >= OPEN_MAX;
     }
 
-    Future<Void> put(OutgoingChunk chunk) {
-        open.incrementAndGet();
-        return keeping.put(chunk).onComplete(done -> open.decrementAndGet());
+    /** Stores a chunk. If it has not been sent by the time that {@code wanted} completes, it never is, and the result stays open. */
+    Future<Void> put(OutgoingChunk chunk, Future<?> wanted) {
+        Promise<Void> stored = Promise.promise();
+        boolean waits;
+        synchronized (this) {
+            waits = !waiting.isEmpty() || !admit(chunk);
+            if (waits) {
+                waiting.put(stored, chunk);
+            }
+        }
+        if (waits) {
+            wanted.onComplete(ended -> withdraw(stored));
+        } else {
+            send(stored, chunk);
+        }
+        return stored.future();
+    }
+
+    private synchronized void withdraw(Promise<Void> stored) {
+        waiting.remove(stored);
+    }
+
+    private synchronized boolean admit(OutgoingChunk chunk) {
+        boolean fits = sentBytes + chunk.chunk().length() <= SENT_BYTES_MAX;
+        if (fits) {
+            sent++;
+            sentBytes += chunk.chunk().length();
+        }
+        return fits;
+    }
+
+    private void send(Promise<Void> stored, OutgoingChunk chunk) {
+        keeping.put(chunk).onComplete(result -> {
+            ended(chunk, result);
+            stored.handle(result);
+        });
+    }
+
+    /** Those that wait share a failure. Otherwise each eight of them would wait for a timeout of their own. */
+    private void ended(OutgoingChunk chunk, AsyncResult<Void> result) {
+        List<Map.Entry<Promise<Void>, OutgoingChunk>> next = new ArrayList<>();
+        synchronized (this) {
+            sent--;
+            sentBytes -= chunk.chunk().length();
+            for (Map.Entry<Promise<Void>, OutgoingChunk> one : waiting.entrySet()) {
+                if (result.succeeded() && !admit(one.getValue())) {
+                    break;
+                }
+                next.add(Map.entry(one.getKey(), one.getValue()));
+            }
+            next.forEach(one -> waiting.remove(one.getKey()));
+        }
+        for (Map.Entry<Promise<Void>, OutgoingChunk> one : next) {
+            if (result.succeeded()) {
+                send(one.getKey(), one.getValue());
+            } else {
+                one.getKey().fail(result.cause());
+            }
+        }
     }
 }

@@ -38,7 +38,9 @@ final class MajorityPut {
     static Future<Void> start(OutgoingChunk chunk, List<Holder> voters, int needed, List<Holder> learners) {
         MajorityPut put = new MajorityPut(chunk, needed);
         put.begin(voters);
-        learners.stream().filter(learner -> !learner.lags()).forEach(learner -> learner.put(chunk));
+        learners.stream()
+                .filter(learner -> !learner.lags())
+                .forEach(learner -> learner.put(chunk, put.majority.future()));
         return put.majority.future();
     }
 
@@ -54,7 +56,7 @@ final class MajorityPut {
     }
 
     private void ask(Holder voter) {
-        voter.put(chunk).onComplete(this::done);
+        voter.put(chunk, majority.future()).onComplete(this::done);
     }
 
     private void done(AsyncResult<Void> result) {

@@ -27,7 +27,6 @@ final class PeerChunks {
     private static final long RETRY_MILLIS = 100;
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
-    private static final int NOT_SOUND = 500;
     private static final int BUSY = 503;
     private static final int FULL = 507;
 
@@ -80,8 +79,16 @@ final class PeerChunks {
 
     private static byte[] intact(Chunk chunk, PeerClient.Reply response) throws ContentStoreException {
         ChunkBytes bytes = ChunkBytes.of(response.body().getBytes());
-        return ChunkFacade.intact(chunk, bytes, response.headers().get(ChunkFacade.CHECKSUM))
-                .toArray();
+        String checksum = response.headers().get(ChunkFacade.CHECKSUM);
+        try {
+            return ChunkFacade.intact(chunk, bytes, checksum).toArray();
+        } catch (ContentStoreException damaged) {
+            // The checksum is of bytes that the peer had verified, so its copy may be sound.
+            throw checksum == null
+                    ? damaged
+                    : new ContentStoreException(
+                            Kind.UNAVAILABLE, "chunk " + chunk + " was damaged on its way", damaged);
+        }
     }
 
     private Future<Void> pause(int retriesLeft) {
@@ -101,7 +108,7 @@ final class PeerChunks {
 
     private static ContentStoreException refusal(Peer peer, Chunk chunk, PeerClient.Reply answer) {
         Kind kind = switch (answer.statusCode()) {
-            case NOT_SOUND -> Kind.MISSING;
+            case ChunkFacade.NOT_SOUND -> Kind.MISSING;
             case FULL -> Kind.NO_SPACE;
             default -> Kind.UNAVAILABLE;
         };

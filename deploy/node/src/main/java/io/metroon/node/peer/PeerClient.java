@@ -2,6 +2,8 @@ package io.metroon.node.peer;
 
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.runtime.Responses;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
@@ -14,6 +16,7 @@ import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.http.RequestOptions;
+import io.vertx.core.net.impl.ConnectionBase;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -135,7 +138,18 @@ public final class PeerClient {
     private Future<Reply> exchange(HttpClientRequest request, Buffer body, int replyBytesMax) {
         return send(request, body)
                 .compose(response -> Responses.body(response, replyBytesMax, timeoutMillis)
-                        .map(whole -> new Reply(response.statusCode(), response.headers(), whole)));
+                        .map(whole -> new Reply(response.statusCode(), response.headers(), whole)))
+                .onFailure(failure -> abort(request));
+    }
+
+    /** HTTP and TLS would close only when their bytes are sent. While the other node reads nothing, those keep the whole body. */
+    private static void abort(HttpClientRequest request) {
+        if (request.connection() instanceof ConnectionBase connection) {
+            ChannelHandlerContext lowest = connection.channel().pipeline().firstContext();
+            if (lowest != null) {
+                ChannelFuture unused = lowest.close();
+            }
+        }
     }
 
     private static Future<HttpClientResponse> send(HttpClientRequest request, Buffer body) {

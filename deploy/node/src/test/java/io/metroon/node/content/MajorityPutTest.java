@@ -9,8 +9,11 @@ import io.metroon.content.Hashes;
 import io.metroon.namespace.model.Chunk;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** When a chunk counts as stored, and which members get it. */
@@ -70,6 +73,44 @@ class MajorityPutTest {
         assertThat(needsIt.isComplete()).isFalse();
         asked.get(8).complete();
         assertThat(needsIt.succeeded()).isTrue();
+    }
+
+    /** The other follower is busy with eight chunks all the time, so the majority might need either. */
+    @Test
+    void aVoterThatHangs_holdsEightWholeChunks_alsoBesideOneThatLags() {
+        OutgoingChunk whole = new OutgoingChunk(new Chunk(CHUNK.hash(), Chunk.BYTES_MAX, 1), ChunkBytes.of(BYTES));
+        Deque<Promise<Void>> storing = new ArrayDeque<>();
+        Holder lags = new Holder(chunk -> {
+            storing.add(Promise.promise());
+            return storing.getLast().future();
+        });
+        List<Future<Void>> puts = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            puts.add(MajorityPut.start(whole, List.of(keeps, hangs, lags), 2, List.of()));
+            if (i >= 9) {
+                storing.remove().complete();
+            }
+        }
+        while (!storing.isEmpty()) {
+            storing.remove().complete();
+        }
+
+        assertThat(puts).allMatch(Future::succeeded);
+        asked.get(0).complete();
+        assertThat(asked).hasSize(8);
+    }
+
+    @Test
+    void chunksThatWaitForAVoterThatHangs_failWithItsFirstTimeout() {
+        OutgoingChunk whole = new OutgoingChunk(new Chunk(CHUNK.hash(), Chunk.BYTES_MAX, 1), ChunkBytes.of(BYTES));
+        List<Future<Void>> puts = Stream.generate(
+                        () -> MajorityPut.start(whole, List.of(keeps, hangs, fails), 2, List.of()))
+                .limit(20)
+                .toList();
+
+        asked.get(0).fail("no answer");
+
+        assertThat(puts.subList(8, 20)).allMatch(Future::failed);
     }
 
     @Test

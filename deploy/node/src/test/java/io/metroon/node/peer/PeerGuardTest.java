@@ -19,6 +19,10 @@ import io.vertx.core.dns.AddressResolverOptions;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServer;
 import io.vertx.junit5.VertxExtension;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterEach;
@@ -97,6 +102,30 @@ class PeerGuardTest {
                             .statusCode())
                     .isEqualTo(204);
             clockNanos.addAndGet(2 * PeerGuard.SPAN_NANOS);
+        }
+    }
+
+    /** A connection that is closed in order would wait for its unsent bytes, and keep the whole body until then. */
+    @Test
+    void aRequestToANodeThatReadsNothing_endsWithItsConnection() throws IOException {
+        try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Future<PeerClient.Reply> reply = new PeerClient(vertx, keys(2, PeerSecret.NONE), 1, 500)
+                    .send(
+                            new Peer(1, Address.loopback(frozen.getLocalPort())),
+                            HttpMethod.PUT,
+                            "/peer/v1/test/a",
+                            Map.of(),
+                            Buffer.buffer(new byte[32 << 20]));
+            try (Socket accepted = frozen.accept()) {
+                assertThatThrownBy(reply::await).isInstanceOf(TimeoutException.class);
+
+                // Only a closed socket refuses bytes. Empty lines are no fault in HTTP.
+                Awaitility.await()
+                        .atMost(3, TimeUnit.SECONDS)
+                        .untilAsserted(() -> assertThatThrownBy(
+                                        () -> accepted.getOutputStream().write('\n'))
+                                .isInstanceOf(IOException.class));
+            }
         }
     }
 
