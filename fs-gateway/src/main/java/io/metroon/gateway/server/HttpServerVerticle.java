@@ -1,17 +1,14 @@
 package io.metroon.gateway.server;
 
 import io.metroon.gateway.http.Bounds;
-import io.netty.handler.ssl.SslHandler;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.Http2Settings;
-import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.ServerSSLOptions;
-import io.vertx.core.net.impl.ConnectionBase;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLSession;
@@ -43,7 +40,7 @@ public final class HttpServerVerticle extends VerticleBase {
     public Future<?> start() {
         return vertx.createHttpServer(options())
                 .connectionHandler(connection -> {
-                    keepRecordBufferSmall(connection);
+                    TlsBuffers.fit(connection);
                     IdleGuard.addTo(connection);
                     encrypted.add(connection);
                 })
@@ -51,16 +48,6 @@ public final class HttpServerVerticle extends VerticleBase {
                 .requestHandler(router)
                 .listen(port, GatewayConfig.listening(config.host()))
                 .onSuccess(listening -> server = listening);
-    }
-
-    /** Netty keeps decrypted records of TLS for 16 reads. During an upload it would grow a new buffer to a megabyte again and again. */
-    private static void keepRecordBufferSmall(HttpConnection connection) {
-        SslHandler tls = connection instanceof ConnectionBase base
-                ? base.channel().pipeline().get(SslHandler.class)
-                : null;
-        if (tls != null) {
-            tls.setDiscardAfterReads(1);
-        }
     }
 
     private HttpServerOptions options() {

@@ -1,5 +1,6 @@
 package io.metroon.node.peer;
 
+import io.metroon.gateway.server.TlsBuffers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.runtime.Responses;
 import io.netty.channel.ChannelFuture;
@@ -68,6 +69,7 @@ public final class PeerClient {
                 () -> vertx.httpClientBuilder()
                         .with(config)
                         .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
+                        .withConnectHandler(TlsBuffers::fit)
                         .build());
     }
 
