@@ -174,7 +174,7 @@ class ChangedRightsTest {
         here.network.holdChanges();
         CompletableFuture<Void> chown = CompletableFuture.runAsync(() -> kernel.change(ROOT, "f", owner(USERS.get(0))));
 
-        for (int attempt = 0; attempt < 2; attempt++) {
+        for (int attempt = 0; attempt < 4; attempt++) {
             await().until(here.network::holds);
             rest.putContent("/f", new byte[attempt]);
             here.network.passHeldRequests();
@@ -208,9 +208,11 @@ class ChangedRightsTest {
         see();
         Descriptor file = kernel.open(NOBODY, "f", ModelKernel.O_WRONLY);
 
+        unseen(Attributes.NONE.mode(04700));
+
         here.operations().change(NOBODY, file.node(), mode(0777));
 
-        assertThat(rest.stat("/f").mode()).isEqualTo(0777);
+        assertThat(rest.stat("/f").mode()).isEqualTo(0700);
     }
 
     @Test

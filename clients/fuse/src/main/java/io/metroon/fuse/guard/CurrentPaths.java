@@ -210,12 +210,15 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     }
 
     @Override
-    public Status change(Caller caller, long id, Changes changes) {
+    public Status change(Caller caller, long id, Changes asked) {
         Node node = cache.node(id);
+        Changes changes = checks.clearsSetIdForWriter(caller, node, asked)
+                ? new Changes(null, null, null, null, null, null, true)
+                : asked;
         Function<Request, Status> change =
                 request -> node.inKernel.changingItself(changes, () -> next.change(request, id, changes));
         if (changes.size() == null) {
-            return changes.isEmpty() || clearsSetIdForWrite(node, changes)
+            return changes.isEmpty()
                     ? setting(caller, new End(node, 0), change)
                     : settingAsOwner(caller, node, changes.onlyTouches(), change);
         }
@@ -227,21 +230,6 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     /** The request doesn't tell chmod(2) from fchmod(2), which the kernel can't repeat. So the path counts only if the node is not open. */
     private <T> T setting(Caller caller, End end, Function<Request, T> change) {
         return isOpen(end.node()) ? fenced(caller, end.node(), change) : resolving(caller, List.of(end), change);
-    }
-
-    /** Before Linux 5.11 the kernel sends that in the name of the writer. */
-    private boolean clearsSetIdForWrite(Node file, Changes changes) {
-        Integer mode = changes.mode();
-        if (mode == null
-                || changes.uid() != null
-                || changes.gid() != null
-                || file.writers == 0
-                || !Stats.hasSetId(file.stat)) {
-            return false;
-        }
-        int before = remote.stat(file).mode();
-        int differing = (mode ^ before) & Stats.PERMISSIONS;
-        return differing != 0 && (differing & before & (Stats.SET_USER | Stats.SET_GROUP)) == differing;
     }
 
     private <T> T settingAsOwner(Caller caller, Node node, boolean touches, Function<Request, T> change) {

@@ -18,6 +18,7 @@ import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.KernelCache;
+import io.metroon.fuse.kernel.Operations.Changes;
 import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import io.metroon.fuse.plain.Guard;
 import io.metroon.fuse.plain.Inodes;
@@ -119,6 +120,23 @@ public record KernelChecks(
         if (!checked && !caller.overridesOwner() && !(touches && caller.overridesRights())) {
             throw (touches ? Errno.EACCES : Errno.EPERM).exception();
         }
+    }
+
+    /** Before Linux 5.11 the kernel itself takes the set-ID bits from a mode, which may be outdated, and sends that in the name of a writer. */
+    boolean clearsSetIdForWriter(Caller caller, Node file, Changes changes) {
+        Integer mode = changes.mode();
+        if (mode == null
+                || changes.size() != null
+                || file.writers == 0
+                || !concern(caller)
+                || owns(caller, file.stat)) {
+            return false;
+        }
+        int differing = (mode ^ file.stat.mode()) & Stats.PERMISSIONS;
+        return changes.uid() == null
+                && changes.gid() == null
+                && differing != 0
+                && (differing & file.stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) == differing;
     }
 
     /**

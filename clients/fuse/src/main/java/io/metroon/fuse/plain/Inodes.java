@@ -38,6 +38,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
 
     private static final String CAPABILITY = "security.capability";
     private static final int BLOCK_BYTES = 512;
+    private static final int REFUSALS_MAX = 3;
 
     /** The namespace keeps nanoseconds in 64 bits. Like a local file system, the mount moves other times into its range. */
     private static final long SECONDS_MAX = Long.MAX_VALUE / 1_000_000_000 - 1;
@@ -239,11 +240,11 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         settle(node);
         // What a delegation has made has no version yet.
         Stat seen = basis == Basis.ALL || node.stat.version() == 0 ? remote.refresh(guard, node) : remote.stat(node);
-        while (!setIfUnchanged(guard, node, seen, change)) {
+        for (int refusals = 1; !setIfUnchanged(guard, node, seen, change); refusals++) {
             guard.check();
             int mode = seen.mode();
             seen = remote.refresh(guard, node);
-            if (basis == Basis.MODE && seen.mode() == mode) {
+            if (basis == Basis.MODE && refusals >= REFUSALS_MAX && seen.mode() == mode) {
                 // A condition can only name the version. It would never hold while another client keeps writing.
                 set(guard, node, change.apply(seen));
                 return;
