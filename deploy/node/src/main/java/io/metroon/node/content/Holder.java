@@ -1,13 +1,15 @@
 package io.metroon.node.content;
 
 import io.metroon.namespace.model.Chunk;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A member that receives chunks. Those that were sent stay on the sender's heap until they are stored or given up, also when their upload has
@@ -16,14 +18,21 @@ import java.util.Map;
 final class Holder {
     private static final int OPEN_MAX = 8;
     private static final long SENT_BYTES_MAX = (long) OPEN_MAX * Chunk.BYTES_MAX;
+    private static final long SLOW_NANOS = TimeUnit.SECONDS.toNanos(10);
 
     private final Keeping keeping;
+    private final LongSupplier nanoTime;
     private final Map<Promise<Void>, OutgoingChunk> waiting = new LinkedHashMap<>();
     private int sent;
     private long sentBytes;
 
     Holder(Keeping keeping) {
+        this(keeping, System::nanoTime);
+    }
+
+    Holder(Keeping keeping, LongSupplier nanoTime) {
         this.keeping = keeping;
+        this.nanoTime = nanoTime;
     }
 
     /** How a member stores a chunk. */
@@ -70,20 +79,21 @@ final class Holder {
     }
 
     private void send(Promise<Void> stored, OutgoingChunk chunk) {
+        long began = nanoTime.getAsLong();
         keeping.put(chunk).onComplete(result -> {
-            ended(chunk, result);
+            ended(chunk, nanoTime.getAsLong() - began > SLOW_NANOS ? result.cause() : null);
             stored.handle(result);
         });
     }
 
-    /** Those that wait share a failure. Otherwise each eight of them would wait for a timeout of their own. */
-    private void ended(OutgoingChunk chunk, AsyncResult<Void> result) {
+    /** Those that wait share a slow failure. Otherwise each eight of them would wait for a timeout of their own. */
+    private void ended(OutgoingChunk chunk, @Nullable Throwable slowFailure) {
         List<Map.Entry<Promise<Void>, OutgoingChunk>> next = new ArrayList<>();
         synchronized (this) {
             sent--;
             sentBytes -= chunk.chunk().length();
             for (Map.Entry<Promise<Void>, OutgoingChunk> one : waiting.entrySet()) {
-                if (result.succeeded() && !admit(one.getValue())) {
+                if (slowFailure == null && !admit(one.getValue())) {
                     break;
                 }
                 next.add(Map.entry(one.getKey(), one.getValue()));
@@ -91,10 +101,10 @@ final class Holder {
             next.forEach(one -> waiting.remove(one.getKey()));
         }
         for (Map.Entry<Promise<Void>, OutgoingChunk> one : next) {
-            if (result.succeeded()) {
+            if (slowFailure == null) {
                 send(one.getKey(), one.getValue());
             } else {
-                one.getKey().fail(result.cause());
+                one.getKey().fail(slowFailure);
             }
         }
     }

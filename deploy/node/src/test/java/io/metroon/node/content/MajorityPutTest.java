@@ -13,6 +13,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -20,13 +22,18 @@ import org.junit.jupiter.api.Test;
 class MajorityPutTest {
     private static final byte[] BYTES = {1, 2, 3};
     private static final Chunk CHUNK = new Chunk(Hashes.of(BYTES), BYTES.length, 1);
+    private static final OutgoingChunk WHOLE =
+            new OutgoingChunk(new Chunk(CHUNK.hash(), Chunk.BYTES_MAX, 1), ChunkBytes.of(BYTES));
 
     private final List<Promise<Void>> asked = new ArrayList<>();
-    private final Holder hangs = new Holder(chunk -> {
-        Promise<Void> promise = Promise.promise();
-        asked.add(promise);
-        return promise.future();
-    });
+    private final AtomicLong nanos = new AtomicLong();
+    private final Holder hangs = new Holder(
+            chunk -> {
+                Promise<Void> promise = Promise.promise();
+                asked.add(promise);
+                return promise.future();
+            },
+            nanos::get);
     private final Holder keeps = new Holder(chunk -> Future.succeededFuture());
     private final Holder alsoKeeps = new Holder(chunk -> Future.succeededFuture());
     private final Holder fails = new Holder(
@@ -78,7 +85,6 @@ class MajorityPutTest {
     /** The other follower is busy with eight chunks all the time, so the majority might need either. */
     @Test
     void aVoterThatHangs_holdsEightWholeChunks_alsoBesideOneThatLags() {
-        OutgoingChunk whole = new OutgoingChunk(new Chunk(CHUNK.hash(), Chunk.BYTES_MAX, 1), ChunkBytes.of(BYTES));
         Deque<Promise<Void>> storing = new ArrayDeque<>();
         Holder lags = new Holder(chunk -> {
             storing.add(Promise.promise());
@@ -86,7 +92,7 @@ class MajorityPutTest {
         });
         List<Future<Void>> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            puts.add(MajorityPut.start(whole, List.of(keeps, hangs, lags), 2, List.of()));
+            puts.add(MajorityPut.start(WHOLE, List.of(keeps, hangs, lags), 2, List.of()));
             if (i >= 9) {
                 storing.remove().complete();
             }
@@ -100,14 +106,29 @@ class MajorityPutTest {
         assertThat(asked).hasSize(8);
     }
 
-    @Test
-    void chunksThatWaitForAVoterThatHangs_failWithItsFirstTimeout() {
-        OutgoingChunk whole = new OutgoingChunk(new Chunk(CHUNK.hash(), Chunk.BYTES_MAX, 1), ChunkBytes.of(BYTES));
-        List<Future<Void>> puts = Stream.generate(
-                        () -> MajorityPut.start(whole, List.of(keeps, hangs, fails), 2, List.of()))
+    private List<Future<Void>> twentyThatNeedTheSlowVoter() {
+        return Stream.generate(() -> MajorityPut.start(WHOLE, List.of(keeps, hangs, fails), 2, List.of()))
                 .limit(20)
                 .toList();
+    }
 
+    @Test
+    void chunksThatWait_areSentAfterAQuickFailure() {
+        List<Future<Void>> puts = twentyThatNeedTheSlowVoter();
+
+        asked.get(0).fail("connection reset");
+        for (int i = 1; i < asked.size(); i++) {
+            asked.get(i).complete();
+        }
+
+        assertThat(puts.subList(1, 20)).allMatch(Future::succeeded);
+    }
+
+    @Test
+    void chunksThatWaitForAVoterThatHangs_failWithItsFirstTimeout() {
+        List<Future<Void>> puts = twentyThatNeedTheSlowVoter();
+
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(55));
         asked.get(0).fail("no answer");
 
         assertThat(puts.subList(8, 20)).allMatch(Future::failed);

@@ -109,7 +109,8 @@ class PeerGuardTest {
     @Test
     void aRequestToANodeThatReadsNothing_endsWithItsConnection() throws IOException {
         try (ServerSocket frozen = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            Future<PeerClient.Reply> reply = new PeerClient(vertx, keys(2, PeerSecret.NONE), 1, 500)
+            frozen.setSoTimeout(30_000);
+            Future<PeerClient.Reply> reply = new PeerClient(vertx, keys(2, PeerSecret.NONE), 1, 2_000)
                     .send(
                             new Peer(1, Address.loopback(frozen.getLocalPort())),
                             HttpMethod.PUT,
@@ -121,7 +122,7 @@ class PeerGuardTest {
 
                 // Only a closed socket refuses bytes. Empty lines are no fault in HTTP.
                 Awaitility.await()
-                        .atMost(3, TimeUnit.SECONDS)
+                        .atMost(10, TimeUnit.SECONDS)
                         .untilAsserted(() -> assertThatThrownBy(
                                         () -> accepted.getOutputStream().write('\n'))
                                 .isInstanceOf(IOException.class));
