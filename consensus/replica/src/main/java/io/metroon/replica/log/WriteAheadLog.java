@@ -6,8 +6,8 @@ import io.metroon.consensus.LogRecord;
 import io.metroon.consensus.Vote;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.replica.disk.Disk;
-import io.metroon.replica.disk.DiskFile;
 import io.metroon.replica.disk.NoSpaceException;
+import java.io.Closeable;
 import java.io.IOException;
 import java.util.Deque;
 import java.util.List;
@@ -332,12 +332,18 @@ public final class WriteAheadLog implements AutoCloseable {
         sync();
         chosenMark = Math.max(chosenMark, chosenUpTo);
         boolean news = markedLsn < durableLsn || markedChosen < chosenMark;
-        if (!news || !active.fits(0)) {
+        if (!news) {
             return;
         }
-        beginBatch(lastLsn, chosenMark);
         try {
+            if (!active.fits(0)) {
+                roll();
+            }
+            beginBatch(lastLsn, chosenMark);
             active.flush();
+        } catch (NoRoomForSegment full) {
+            // The next append reports that.
+            return;
         } catch (IOException e) {
             throw failing(e);
         }
@@ -451,8 +457,9 @@ public final class WriteAheadLog implements AutoCloseable {
     /** Syncs, marks the end as clean and closes the files. */
     @Override
     public void close() throws IOException {
-        DiskFile file = active.file();
-        try (file) {
+        // The mark may begin another segment.
+        Closeable lastSegment = () -> active.file().close();
+        try (lastSegment) {
             if (!failed) {
                 mark(chosenMark);
             }

@@ -78,6 +78,25 @@ class WriteAheadLogTest {
         opened.log().close();
     }
 
+    /** Some of these records leave no room for a mark in their segment. */
+    @Test
+    void aMark_isWritten_whereverTheLastRecordEnds() throws IOException {
+        for (int bytes = 20_000; bytes < 32_000; bytes += 32) {
+            MemoryDisk own = new MemoryDisk(4_096);
+            WriteAheadLog log = fresh(own);
+            log.append(List.of(accepted(1, 1, 28_000)), 1, 0);
+            log.append(List.of(accepted(2, 1, bytes)), 2, 0);
+            log.mark(2);
+            log.close();
+
+            RecoveredLog opened = open(own);
+
+            assertThat(opened.chosenMark()).as("after %d bytes", bytes).isEqualTo(2);
+            assertThat(opened.findings()).isEmpty();
+            opened.log().close();
+        }
+    }
+
     @Test
     void laterRecordOfASlot_replacesTheEarlier() throws IOException {
         WriteAheadLog log = fresh(disk);
