@@ -46,6 +46,13 @@ public final class AuditLog {
      * @param proxy who has logged in and acts for the user; empty for nobody
      */
     public record Sent(String user, String client, String request, String proxy) {
+        /** The line of a request may be many times as long, and a few of those would push all others out of a search. */
+        private static final int REQUEST_CHARS_MAX = 1_000;
+
+        public Sent {
+            request = request.substring(0, Math.min(request.length(), REQUEST_CHARS_MAX));
+        }
+
         public Sent(String user, String client, String request) {
             this(user, client, request, "");
         }

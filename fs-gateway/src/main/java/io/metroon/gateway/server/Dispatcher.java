@@ -28,6 +28,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.internal.http.HttpServerRequestInternal;
@@ -238,7 +239,9 @@ public final class Dispatcher {
 
     private Future<Response> perform(Action action, Resource resource, Exchange exchange) {
         Future<Response> response = action.answer(exchange);
-        return resource.access() == Access.OPERATOR && AuditLog.isOn() && service.hasUsers()
+        // Anybody may send OPTIONS.
+        boolean ofOperator = resource.access() == Access.OPERATOR && !HttpMethod.OPTIONS.equals(exchange.method());
+        return ofOperator && AuditLog.isOn() && service.hasUsers()
                 ? response.onComplete(
                         result -> AuditLog.operated(exchange.sent(resource.path() + exchange.tail()), result))
                 : response;

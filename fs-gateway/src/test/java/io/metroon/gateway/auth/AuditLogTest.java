@@ -172,6 +172,20 @@ class AuditLogTest {
     }
 
     @Test
+    void aPreflight_hasNoLine_andTheLineOfALongRequestIsShort() {
+        addRoot();
+        lines.texts.clear();
+        String target = "/operators/" + "x".repeat(3_000);
+
+        assertThat(metroon.send("OPTIONS", target, "X-Forwarded-For", CLIENT).status())
+                .isEqualTo(204);
+        assertThat(written()).isEmpty();
+
+        assertThat(send(ROOT, "POST", target)).isEqualTo(204);
+        assertThat(written()).singleElement().asString().hasSizeLessThan(1_100).contains("POST /operators/xxx");
+    }
+
+    @Test
     void aWrongLogin_namesTheUserOnlyIfThereIsOne_andRefusedOperatorsAreNamed() {
         addRoot();
         assertThat(sendJson(ROOT, "POST", "/v1/users", "{\"name\":\"ada\",\"password\":\"" + SECRET + "\"}"))
