@@ -67,7 +67,7 @@ public final class MapDbRunFiles implements RunFiles {
     private final AtomicLong names = new AtomicLong();
     private volatile long warnedNanos = System.nanoTime() - WARNING_PAUSE_NANOS;
     private Saved saved = Saved.NOTHING;
-    /** The runs of {@link #saved} and of the manifest on the disk, which differ only during a {@link #hold}. */
+    /** The runs of {@link #saved} and of the manifest on the disk, which differ only during a {@link #hold}, and those that could not be deleted. */
     private Set<RunFile> runs = Set.of();
 
     private Set<RunFile> durable = Set.of();
@@ -308,10 +308,19 @@ public final class MapDbRunFiles implements RunFiles {
             stale = false;
         }
         listed.addAll(durable);
-        Set<RunFile> before = runs;
+        List<RunFile> unused =
+                runs.stream().filter(run -> !listed.contains(run)).toList();
         runs = listed;
         saved = states;
-        delete(before.stream().filter(run -> !listed.contains(run)).toList());
+        for (RunFile run : unused) {
+            try {
+                delete(List.of(run));
+            } catch (IOException e) {
+                // After a failure the caller would go on with the old runs, of which others are gone.
+                LOG.warn("can't delete {}, which the next commit tries again: {}", run.path(), String.valueOf(e));
+                runs.add(run);
+            }
+        }
     }
 
     private static List<SavedState> all(Saved states) {

@@ -7,6 +7,7 @@ import io.metroon.namespace.dump.SnapshotWriter;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.run.Row;
+import io.metroon.namespace.run.Run;
 import io.metroon.namespace.run.SortedRows;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.RunFiles;
@@ -19,9 +20,12 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -177,6 +181,97 @@ class KeptStatesTest {
             left.closeUnsaved();
         }
         assertThat(revision).isGreaterThan(200);
+    }
+
+    /** Creates files while one commit, that of the first merge, goes through a fault. Then nothing may be lost or left over. */
+    private void assertWholeAfter(Commit faulty) {
+        MapDbRunFiles files = MapDbRunFiles.open(directory, failure -> false, damage -> {});
+        AtomicInteger merges = new AtomicInteger();
+        RunFiles withFault = new RunFiles() {
+            private boolean merging;
+
+            @Override
+            public Saved saved() {
+                return files.saved();
+            }
+
+            @Override
+            public SortedRows write(Iterator<Row> rows, BooleanSupplier awaitsRoom) throws IOException {
+                merging = !awaitsRoom.getAsBoolean();
+                return files.write(rows, awaitsRoom);
+            }
+
+            @Override
+            public void commit(Saved states) throws IOException {
+                if (merging && merges.incrementAndGet() == 1) {
+                    faulty.run(files, states);
+                } else {
+                    files.commit(states);
+                }
+            }
+
+            @Override
+            public void discard(SortedRows run) throws IOException {
+                files.discard(run);
+            }
+
+            @Override
+            public void close() {
+                files.close();
+            }
+        };
+        StateDigest last;
+        try (Namespace namespace =
+                new Namespace(new NamespaceStore(withFault, Runnable::run, 20_000), Limits.DEFAULT)) {
+            for (int i = 0; merges.get() < 2; i++) {
+                ReopenTest.create(namespace, "/d/f" + i);
+            }
+            last = namespace.digest();
+        }
+
+        MapDbRunFiles again = MapDbRunFiles.open(directory, failure -> false, damage -> {});
+        try (Namespace namespace = new Namespace(new NamespaceStore(again, Runnable::run, 20_000), Limits.DEFAULT)) {
+            assertThat(namespace.digest()).isEqualTo(last);
+            assertThat(again.hasLeftovers()).isFalse();
+        }
+    }
+
+    private interface Commit {
+        void run(RunFiles files, RunFiles.Saved states) throws IOException;
+    }
+
+    @Test
+    void aMergeWhoseManifestCantBeWritten_leavesNoFiles() {
+        assertWholeAfter((files, states) -> {
+            Path obstacle = Files.createDirectory(directory.resolve(Manifest.FILE + RunFile.UNFINISHED));
+            try {
+                files.commit(states);
+            } finally {
+                Files.delete(obstacle);
+            }
+        });
+    }
+
+    /** If it failed, the store would go on with the runs that it has partly deleted. */
+    @Test
+    void aCommitThatCantDeleteARun_succeeds_andALaterOneDeletesIt() {
+        AtomicBoolean succeeded = new AtomicBoolean();
+        assertWholeAfter((files, states) -> {
+            List<Run> replaced = files.saved().current().newestFirst();
+            Path oldest =
+                    ((RunFile) replaced.get(replaced.size() - 1).parts().get(0).file()).path();
+            Path aside = Files.move(oldest, copies.resolve("aside"));
+            Path obstacle = Files.createDirectories(oldest.resolve("inner"));
+            try {
+                files.commit(states);
+                succeeded.set(true);
+            } finally {
+                Files.delete(obstacle);
+                Files.move(aside, oldest, StandardCopyOption.REPLACE_EXISTING);
+            }
+        });
+
+        assertThat(succeeded).isTrue();
     }
 
     private Path copy(int number) {

@@ -45,6 +45,10 @@ final class Runs {
     private volatile boolean closing;
     private volatile @Nullable RuntimeException failure;
     private volatile String shortage = "";
+
+    /** What merges have written whose commit has failed. The manifest may name it until another commit succeeds. */
+    private final List<SortedRows> ofFailedCommits = new ArrayList<>();
+
     private RunFiles.Saved saved;
     private CompletableFuture<Void> written = NOTHING;
     private int generation;
@@ -180,6 +184,12 @@ final class Runs {
         files.commit(states);
         saved = states;
         newestFirst = current.newestFirst();
+        try {
+            discard(ofFailedCommits);
+            ofFailedCommits.clear();
+        } catch (IOException e) {
+            // This commit holds, and the next one tries again.
+        }
     }
 
     private synchronized void end() {
@@ -253,15 +263,18 @@ final class Runs {
                     if (generation != expected) {
                         return false;
                     }
-                    // The manifest may name them even if the commit fails.
-                    bytes += writer.takeWritten().stream()
-                            .mapToLong(SortedRows::bytes)
-                            .sum();
-                    commit(
-                            replaced(saved.current(), runs, next),
-                            saved.kept().stream()
-                                    .map(state -> replaced(state, runs, next))
-                                    .toList());
+                    List<SortedRows> output = writer.takeWritten();
+                    bytes += output.stream().mapToLong(SortedRows::bytes).sum();
+                    try {
+                        commit(
+                                replaced(saved.current(), runs, next),
+                                saved.kept().stream()
+                                        .map(state -> replaced(state, runs, next))
+                                        .toList());
+                    } catch (IOException e) {
+                        ofFailedCommits.addAll(output);
+                        throw e;
+                    }
                 }
                 runs.clear();
                 runs.addAll(next);
