@@ -136,7 +136,8 @@ public record KernelChecks(
         return changes.uid() == null
                 && changes.gid() == null
                 && differing != 0
-                && (differing & file.stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) == differing;
+                && (differing & file.stat.mode() & (Stats.SET_USER | Stats.SET_GROUP)) == differing
+                && !caller.overridesOwner();
     }
 
     /**
