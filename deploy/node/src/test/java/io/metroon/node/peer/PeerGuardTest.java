@@ -122,7 +122,7 @@ class PeerGuardTest {
 
                 // Only a closed socket refuses bytes. Empty lines are no fault in HTTP.
                 Awaitility.await()
-                        .atMost(10, TimeUnit.SECONDS)
+                        .atMost(6, TimeUnit.SECONDS)
                         .untilAsserted(() -> assertThatThrownBy(
                                         () -> accepted.getOutputStream().write('\n'))
                                 .isInstanceOf(IOException.class));

@@ -312,15 +312,22 @@ public final class MapDbRunFiles implements RunFiles {
                 runs.stream().filter(run -> !listed.contains(run)).toList();
         runs = listed;
         saved = states;
+        // This must not fail: the caller would go on with the old runs, of which some are gone.
+        runs.addAll(deleteIfPossible(unused));
+    }
+
+    /** Returns the runs that are left. */
+    private List<RunFile> deleteIfPossible(List<RunFile> unused) {
+        List<RunFile> left = new ArrayList<>();
         for (RunFile run : unused) {
             try {
                 delete(List.of(run));
             } catch (IOException e) {
-                // After a failure the caller would go on with the old runs, of which others are gone.
-                LOG.warn("can't delete {}, which the next commit tries again: {}", run.path(), String.valueOf(e));
-                runs.add(run);
+                LOG.warn("can't delete {}: {}", run.path(), String.valueOf(e));
+                left.add(run);
             }
         }
+        return left;
     }
 
     private static List<SavedState> all(Saved states) {
@@ -403,8 +410,12 @@ public final class MapDbRunFiles implements RunFiles {
             ofDamaged = null;
         }
         for (Path file : leftovers) {
-            if (Files.deleteIfExists(file)) {
-                LOG.info("deleted {}, which belongs to no state", file);
+            try {
+                if (Files.deleteIfExists(file)) {
+                    LOG.info("deleted {}, which belongs to no state", file);
+                }
+            } catch (IOException e) {
+                LOG.warn("can't delete {}, which stays until the next start: {}", file, String.valueOf(e));
             }
         }
         leftovers.clear();
@@ -441,12 +452,9 @@ public final class MapDbRunFiles implements RunFiles {
     public synchronized void close() {
         runs.forEach(RunFile::close);
         try {
-            try {
-                // What a refused start wrote.
-                delete(runs.stream().filter(run -> !durable.contains(run)).toList());
-            } finally {
-                lock.release();
-            }
+            // What a refused start wrote.
+            deleteIfPossible(runs.stream().filter(run -> !durable.contains(run)).toList());
+            lock.release();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -274,6 +274,34 @@ class KeptStatesTest {
         assertThat(succeeded).isTrue();
     }
 
+    @Test
+    void aFileThatCanNeverBeDeleted_failsNeitherTheCloseNorTheCleanUp() throws IOException {
+        Namespace first = new Namespace(open(), Limits.DEFAULT);
+        ReopenTest.create(first, "/f");
+        first.close();
+        Path stray = Files.createFile(directory.resolve("99.run"));
+        MapDbRunFiles files = MapDbRunFiles.open(directory, failure -> false, damage -> {});
+        NamespaceStore store = new NamespaceStore(files, Runnable::run, Long.MAX_VALUE);
+        Path run = ((RunFile) files.saved()
+                        .current()
+                        .newestFirst()
+                        .get(0)
+                        .parts()
+                        .get(0)
+                        .file())
+                .path();
+        for (Path file : List.of(stray, run)) {
+            Files.delete(file);
+            Files.createDirectories(file.resolve("inner"));
+        }
+
+        files.deleteLeftovers();
+        store.abandon();
+
+        assertThat(files.hasLeftovers()).isFalse();
+        assertThat(files.saved().current().newestFirst()).isEmpty();
+    }
+
     private Path copy(int number) {
         Path copy = copies.resolve(String.valueOf(number));
         try (Stream<Path> files = Files.list(directory)) {
