@@ -22,7 +22,8 @@ class LargeMountTest {
         mkdir -p local/tree local/large local/medium; cd local
         head -c 192M /dev/urandom | split -b 24M - large/
         head -c 200000000 /dev/urandom | split -b 500000 - medium/
-        cd tree; for d in $(seq 350); do mkdir $d; (cd $d; touch $(seq 199)); done
+        # git status reads each file that is from the same second as the index.
+        cd tree; for d in $(seq 350); do mkdir $d; (cd $d; touch -d yesterday $(seq 199)); done
         git --git-dir ../../git --work-tree . init -q; git --git-dir ../../git --work-tree . add .
         """);
             cluster.run("import", mounts.user.work().resolve("local").toString(), "/data");
