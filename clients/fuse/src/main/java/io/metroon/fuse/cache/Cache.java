@@ -414,9 +414,8 @@ public final class Cache {
 
     private void outdateKernel(Node node, Stat stat) {
         node.inKernel.changedElsewhere();
-        // The kernel refuses a chmod by its old owner without asking, but a lookup corrects that. Before Linux 6.2 a
-        // directory that
-        // loses its name loses the mounts below it too.
+        // The kernel refuses a chmod by the owner that it knows, without asking. A lookup corrects that.
+        // But on old kernels, a directory would lose the mounts below it together with its name.
         if (!stat.isDirectory() && !stat.owner().equals(node.stat.owner())) {
             node.links.forEach(link -> outdateName(link, false));
         }

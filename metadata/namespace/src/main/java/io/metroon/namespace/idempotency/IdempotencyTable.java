@@ -159,8 +159,7 @@ public final class IdempotencyTable {
 
     private long lifeMillis(IdempotencyKey key, Reply reply) {
         if (key.isOfPart() && rows.has(Feature.COMPLETE_REPLAYS)) {
-            // A retry executes the parts that it doesn't find, so none may expire or make room before the key or lane
-            // of the batch.
+            // A retry executes the parts that it doesn't find, so none may go before the key or lane of the batch.
             return laneMillisMax() + 1;
         }
         boolean brief = rows.has(Feature.BRIEF_REFUSALS) && isRefused(reply);
