@@ -69,9 +69,7 @@ final class CopyForward {
     }
 
     private long highestBefore(SegmentScan last) {
-        return last.items().get(0) instanceof Found head && head.header().kind() == RecordKind.SEGMENT
-                ? head.header().slot()
-                : replay.highestSlot();
+        return last.headSlot().orElse(replay.highestSlot());
     }
 
     private int sizeNeeded(List<Found> kept, byte[] config) {

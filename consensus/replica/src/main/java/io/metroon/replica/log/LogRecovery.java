@@ -30,10 +30,14 @@ final class LogRecovery {
         }
         long lastNumber = numbers.get(numbers.size() - 1);
         Deque<WriteAheadLog.Sealed> sealed = new ArrayDeque<>();
-        for (long number : numbers.subList(0, numbers.size() - 1)) {
-            sealed.addLast(replaySealed(number));
+        SegmentScan last = scan(numbers.get(0));
+        for (long next : numbers.subList(1, numbers.size())) {
+            long number = last.segment();
+            replaySealed(last);
+            last = scan(next);
+            long highestSlot = Math.max(replay.highestSlot(), last.headSlot().orElse(0));
+            sealed.addLast(new WriteAheadLog.Sealed(number, highestSlot));
         }
-        SegmentScan last = scan(lastNumber);
         replay.segment(last, true);
         replay.finish();
         if (replay.config().members().size() == 1 && replay.hasLossesInLastSegment()) {
@@ -57,13 +61,11 @@ final class LogRecovery {
                 new ArrayList<>(replay.findings()));
     }
 
-    private WriteAheadLog.Sealed replaySealed(long number) throws IOException {
-        SegmentScan scan = scan(number);
+    private void replaySealed(SegmentScan scan) throws IOException {
         replay.segment(scan, false);
         if (!scan.isEnded()) {
             endSegment(scan);
         }
-        return new WriteAheadLog.Sealed(number, replay.highestSlot());
     }
 
     /** Adds the END record if a crash prevented it. Without it, the loss of the next segment would not be detected. */

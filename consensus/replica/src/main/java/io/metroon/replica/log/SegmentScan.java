@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * Reads everything readable in one segment, in order. {@link Replay} decides what it means.
@@ -91,6 +92,13 @@ final class SegmentScan {
     /** Whether the copy of the head at the end of the segment is valid. */
     boolean hasHeadCopy() {
         return !identifiers.isEmpty() && identifiers.get(0).isPresent();
+    }
+
+    /** The highest slot that earlier segments may have, if the head can be read. */
+    OptionalLong headSlot() {
+        return !items.isEmpty() && items.get(0) instanceof Found head && head.header().kind() == RecordKind.SEGMENT
+                ? OptionalLong.of(head.header().slot())
+                : OptionalLong.empty();
     }
 
     /** The offset after the last record. */

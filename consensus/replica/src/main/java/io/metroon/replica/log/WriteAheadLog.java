@@ -46,7 +46,11 @@ public final class WriteAheadLog implements AutoCloseable {
     private int nextSliceAt;
     private boolean failed;
 
-    /** A segment that is no longer written. */
+    /**
+     * A segment that is no longer written.
+     *
+     * @param highestSlot at least the slot in the head of the next one: once that is the first, recovery looks for this slot in the snapshot
+     */
     record Sealed(long number, long highestSlot) {}
 
     WriteAheadLog(
@@ -268,7 +272,7 @@ public final class WriteAheadLog implements AutoCloseable {
         active.flush();
         active.file().sync();
         active.file().close();
-        sealed.addLast(new Sealed(active.number(), active.highestSlot()));
+        sealed.addLast(new Sealed(active.number(), highestSoFar));
         active = next;
         nextSliceAt = 0;
     }

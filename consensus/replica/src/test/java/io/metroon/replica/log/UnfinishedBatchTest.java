@@ -78,6 +78,19 @@ class UnfinishedBatchTest {
     }
 
     @Test
+    void itsSlots_doNotLookLost_afterARelease() throws IOException {
+        for (Crash crash : crashesIn(1, vote(1, 2), vote(1, 3))) {
+            RecoveredLog opened = open(crash.disk);
+            opened.log().release(1);
+            opened.log().close();
+
+            RecoveredLog again = WriteAheadLog.open(crash.disk, LogModel.DIRECTORY, SMALL, LogModel.META, 1);
+
+            assertThat(again.findings()).isEmpty();
+        }
+    }
+
+    @Test
     void itsPromise_doesNotHideTheLossOfALaterOne() throws IOException {
         Crash crash = crashesIn(0, promised(2), promised(3)).stream()
                 .filter(each -> each.disk.exists(SECOND_SEGMENT))

@@ -308,6 +308,27 @@ class WriteAheadLogTest {
                 .isEqualTo(6);
     }
 
+    /** The head of a segment also names the slots of the batch that it was begun for. */
+    @Test
+    void aRelease_atAnySlot_leavesNothingThatLooksLost() throws IOException {
+        for (int snapshot = 1; snapshot <= 8; snapshot++) {
+            MemoryDisk own = new MemoryDisk(4_096);
+            WriteAheadLog log = fresh(own);
+            for (int slot = 1; slot <= 8; slot++) {
+                log.append(List.of(accepted(slot, 1, 25_000)), slot, slot - 1);
+                log.sync();
+            }
+            log.release(snapshot);
+            log.close();
+
+            RecoveredLog opened = WriteAheadLog.open(own, DIRECTORY, SMALL, META, snapshot);
+
+            assertThat(opened.findings()).as("released through %d", snapshot).isEmpty();
+            assertThat(opened.faults()).isEmpty();
+            opened.log().close();
+        }
+    }
+
     @Test
     void releasedSlotsThatTheSnapshotLacks_areReportedAsFaulty() throws IOException {
         WriteAheadLog log = fresh(disk);
