@@ -276,6 +276,16 @@ final class ArchiveWriter {
         }
     }
 
+    /** A writer for {@link #flush} that knows what this one has listed, and is not stopped. This one must take no more steps. */
+    ArchiveWriter successor() {
+        ArchiveWriter next = new ArchiveWriter(archive, settings, namespace, tail, source, background);
+        next.histories = histories;
+        next.continued = continued;
+        next.head = head;
+        next.catalog = catalog;
+        return next;
+    }
+
     /** What the history has that is to be continued; empty if there is none and none may be begun. */
     private Optional<Catalog> refresh(boolean mayBranch) throws IOException {
         int count = archive.claim(source.cluster(), source.epoch());

@@ -56,6 +56,9 @@ public final class Archiver implements AutoCloseable {
     private final ExecutorService baseThread = Executors.newSingleThreadExecutor(Transfers.threads("archive-base"));
     private volatile @Nullable Replica<?> replica;
     private volatile @Nullable ArchiveWriter writer;
+    /** The newest writer, also after its term: a node that stops gives up the lead first. For the log's thread. */
+    private @Nullable ArchiveWriter lastWriter;
+
     private long steppedNanos;
 
     /**
@@ -137,6 +140,7 @@ public final class Archiver implements AutoCloseable {
             // Most doubts end at once, so the writer stays, and with it a base that may have taken hours.
             ArchiveWriter leading = writer().orElseGet(() -> newWriter(serving));
             writer = leading;
+            lastWriter = leading;
             steppedNanos = System.nanoTime();
             leading.step();
         }
@@ -264,7 +268,7 @@ public final class Archiver implements AutoCloseable {
         try {
             if (serving != null && !serving.isQuarantined()) {
                 Future<?> flushed = logThread.submit(() -> {
-                    newWriter(serving).flush();
+                    closingWriter(serving).flush();
                     return null;
                 });
                 logThread.shutdown();
@@ -278,6 +282,14 @@ public final class Archiver implements AutoCloseable {
             stopThreads();
             location.close();
         }
+    }
+
+    /** Listing a long log can take more time than a stop has. */
+    private ArchiveWriter closingWriter(Replica<?> serving) {
+        ArchiveWriter last = lastWriter;
+        return last != null && last.isEncrypted() == content.keys().keys().isPresent()
+                ? last.successor()
+                : newWriter(serving);
     }
 
     private void stopThreads() {
