@@ -125,7 +125,7 @@ final class ArchiveWriter {
         /** Puts the place of the archive into the log. Blocks. */
         default void recordArchive(String place) throws IOException {}
 
-        /** Keeps the node from deleting chunks. */
+        /** Keeps the node from deleting chunks; on low disks only for a while. */
         NodeContent.Hold hold();
 
         /** The wall clock. */
@@ -469,15 +469,21 @@ final class ArchiveWriter {
         }
     }
 
-    private void copyChunks(Base base, Archive into) throws IOException {
+    /** A new base is given up if one of its chunks was collected. A base that is committed can only go without it. */
+    private void copyChunks(Base base, Archive into, boolean committed) throws IOException {
         try (Transfers copies = Transfers.ofChunks()) {
             LackingChunks lacking = new LackingChunks(
                     Namespace.heldIn(into.snapshot(base)),
                     Chunk::length,
                     chunk -> copies.start(() -> {
-                        if (!refers(into) && !copy(chunk, into)) {
-                            markLost(chunk, into);
+                        if (refers(into) || copy(chunk, into)) {
+                            return;
                         }
+                        if (!committed && namespace.isGarbage(chunk)) {
+                            throw new IOException(
+                                    "a chunk was deleted before it was copied, as on low disks; another base follows");
+                        }
+                        markLost(chunk, into);
                     }));
             into.store().list(Archive.CHUNKS, lacking);
             lacking.finish();
@@ -494,7 +500,7 @@ final class ArchiveWriter {
         Catalog known = history.catalog();
         List<ArchiveStatus.Range> offered = known.ranges();
         for (int index = known.bases().size() - 1; index >= 0; index--) {
-            copyChunks(known.bases().get(index), history);
+            copyChunks(known.bases().get(index), history, true);
         }
         try (Transfers copies = Transfers.ofChunks()) {
             for (Segment segment : known.segments()) {
@@ -604,7 +610,7 @@ final class ArchiveWriter {
             requireConfirmed(state.revision());
             base = history.writeParts(state, timeMillis, () -> stopped);
             if (!refers(history)) {
-                copyChunks(base, history);
+                copyChunks(base, history, false);
             }
             requireRunning();
         } catch (IOException | RuntimeException e) {

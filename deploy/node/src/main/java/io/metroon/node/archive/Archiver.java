@@ -233,7 +233,8 @@ public final class Archiver implements AutoCloseable {
 
         @Override
         public NodeContent.Hold hold() {
-            return content.hold();
+            long beganMillis = steadyMillis();
+            return content.holdForBase(() -> steadyMillis() - beganMillis);
         }
 
         @Override

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The rule by which chunks are deleted, as a function of the facts at one moment. The leader <em>collects</em> a dead chunk with a log entry,
  * and from then on any node may <em>delete</em> it. A bucket that is shared with another cluster refuses deletions by itself.
  *
- * @param suspended whether this node deletes nothing: it sends a backup, was restored without content, or distrusts its state
+ * @param suspended whether this node deletes nothing: it sends a backup, writes a base, was restored without content, or distrusts its state
  * @param listsDead whether the feature level keeps the list of dead chunks
  * @param keepMillis how long dead chunks stay for backups, by the safest setting of all members
  * @param nowMillis the log clock
@@ -30,9 +30,14 @@ record ChunkRetention(
         return !suspended && dead.sinceMillis() <= nowMillis - keepMillis && !archiveNeeds(dead);
     }
 
+    /** Whether chunks stay for an archive that lags by this time, or for a base that has taken it so far. */
+    static boolean waitsForArchive(long millis, boolean disksLow) {
+        return !disksLow || millis <= ARCHIVE_LAG_MILLIS_MAX;
+    }
+
     /** Whether the archive still has to copy a chunk, or refers to it. */
     private boolean archiveNeeds(DeadChunks.Waiting dead) {
-        if (archive == null || (disksLow && !inBucket && archive.lagMillis() > ARCHIVE_LAG_MILLIS_MAX)) {
+        if (archive == null || !waitsForArchive(archive.lagMillis(), disksLow && !inBucket)) {
             return false;
         }
         return dead.revision() > (inBucket ? archive.oldestRevision() : archive.copiedRevision());

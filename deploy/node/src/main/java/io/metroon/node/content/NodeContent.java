@@ -512,6 +512,11 @@ public final class NodeContent {
         return holdings.hold();
     }
 
+    /** A {@link #hold} for a base of the archive. It yields to low disks once the base is as old as the archive may lag. */
+    public Hold holdForBase(LongSupplier ageMillis) {
+        return holdings.holdForBase(ageMillis);
+    }
+
     /** Stops the maintenance, then closes the store. */
     public void close() {
         duties.close();

@@ -12,7 +12,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,6 +30,9 @@ final class NodeHoldings implements ContentStore.Holdings {
     private final LongSupplier clockMillis;
     private final Path restoreMark;
     private final AtomicInteger holds = new AtomicInteger();
+    /** The ages of the bases that are being written. */
+    private final Map<Object, LongSupplier> bases = new ConcurrentHashMap<>();
+
     private volatile boolean restored;
     private volatile boolean contentDisksFull;
     private volatile Supplier<Optional<ArchiveProgress>> archive = Optional::empty;
@@ -83,9 +88,20 @@ final class NodeHoldings implements ContentStore.Holdings {
         };
     }
 
+    NodeContent.Hold holdForBase(LongSupplier ageMillis) {
+        Object key = new Object();
+        bases.put(key, ageMillis);
+        return () -> bases.remove(key);
+    }
+
+    private boolean keepsForBase() {
+        return bases.values().stream()
+                .anyMatch(ageMillis -> ChunkRetention.waitsForArchive(ageMillis.getAsLong(), freesAtOnce()));
+    }
+
     /** Whether something on this node needs all its chunks, garbage included. */
     boolean keepsAll() {
-        return holds.get() > 0 || restored;
+        return holds.get() > 0 || restored || keepsForBase();
     }
 
     boolean mayDelete() {

@@ -64,6 +64,7 @@ class ArchiveTest implements ArchiveWriter.Source {
     private boolean records;
 
     private String locked = "";
+    private Runnable beforeRead = () -> {};
     private Optional<String> bucket = Optional.empty();
     private Archive archive;
     private ArchiveWriter writer;
@@ -447,6 +448,7 @@ class ArchiveTest implements ArchiveWriter.Source {
 
     @Override
     public Optional<byte[]> read(Chunk chunk) {
+        beforeRead.run();
         return Optional.ofNullable(content.get(chunk));
     }
 
@@ -540,6 +542,32 @@ class ArchiveTest implements ArchiveWriter.Source {
         assertThat(writer.alarms()).isEmpty();
         requireExact(2);
         requireExact(6);
+    }
+
+    @Test
+    void aBaseWhoseChunkIsCollectedMeanwhile_isGivenUp_andAnotherFollows() throws IOException {
+        Chunk gone = put("/a", 1);
+        for (int i = 0; i < 3; i++) {
+            putInline("/fills-the-tail");
+        }
+        beforeRead = () -> {
+            beforeRead = () -> {};
+            apply(new Command.Delete(FilePath.parse("/a"), false, false, Condition.NONE));
+            apply(new Command.Reclaim(100, 0, false));
+            apply(new Command.Content(new ContentChange.Collect(List.of(gone))));
+            content.remove(gone);
+        };
+        settle();
+
+        assertThat(namespace.isGarbage(gone)).isTrue();
+        assertThat(archive.bases()).map(Base::revision).containsExactly(1L);
+        assertThat(directory.resolve(Archive.LOST)).doesNotExist();
+        assertThat(writer.alarms()).anyMatch(alarm -> alarm.contains("low disks"));
+
+        nowMillis += 60_000;
+        settle();
+        assertThat(writer.alarms()).isEmpty();
+        requireExact(namespace.revision());
     }
 
     @Test
