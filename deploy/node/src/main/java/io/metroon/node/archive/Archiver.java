@@ -209,7 +209,7 @@ public final class Archiver implements AutoCloseable {
                 return Optional.of(content.store().readWhole(chunk));
             } catch (ContentStoreException e) {
                 // A node that doesn't answer deletes garbage when it returns, so waiting for it is of no use.
-                if (e.isLoss() || isGarbage.test(chunk)) {
+                if (e.isLoss() || isGarbage.test(chunk) || content.isKnownLost(chunk)) {
                     return Optional.empty();
                 }
                 throw e;

@@ -33,6 +33,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
@@ -60,6 +61,7 @@ public final class NodeContent {
     private final ContentCounts counts = new ContentCounts();
     private final NodeChunks store;
     private final NodeHoldings holdings;
+    private final LostChunks lost;
     private final ChunkRepair repair;
     private final FullDiskRelief relief;
     private final Mover mover;
@@ -119,7 +121,7 @@ public final class NodeContent {
                 blocking);
         holdings =
                 new NodeHoldings(namespace, replica, settings, store::placement, clockMillis, directory.keepChunks());
-        LostChunks lost = new LostChunks(directory.lostChunks());
+        lost = new LostChunks(directory.lostChunks());
         ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk, holdings, lost);
         store.surveyWith(survey);
         repair = new ChunkRepair(disks, backlog, holdings, counts, new LossInquiry(replica, survey, lost), sweepMillis);
@@ -416,6 +418,13 @@ public final class NodeContent {
     /** Chunks of files that are on no node, or not in the bucket. */
     public long missing() {
         return store.placement().isInBucket() ? bucket.missing() : counts.missing();
+    }
+
+    /** Whether each member has denied having a chunk, also those that are down now. Blocks. */
+    public boolean isKnownLost(Chunk chunk) {
+        // Only the repair of disks keeps that record up to date.
+        return holdings.usesDisks()
+                && lost.isDeniedBy(chunk, Set.copyOf(replica.stores().values()));
     }
 
     public ContentCounts counts() {
