@@ -1,5 +1,8 @@
 package io.metroon.node.archive;
 
+import io.metroon.namespace.bytes.UnknownFormatException;
+import io.metroon.namespace.dump.DamagedSnapshotException;
+import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.store.StateHeader;
 import java.io.IOException;
@@ -8,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells whether a history of the archive is the past of this cluster. Its identity doesn't: a copy of the cluster has the same, and so has
@@ -27,7 +31,7 @@ final class Lineage {
     enum Relation {
         /** It ends with a state that this node had. */
         PAST,
-        /** It ends before all that this node remembers, or it has no log that can be read. */
+        /** It ends before all that this node remembers, or its end can't be read. */
         UNKNOWN,
         /** It ends after what this node has applied. The node may only be behind its cluster. */
         AHEAD,
@@ -64,11 +68,31 @@ final class Lineage {
             }
         }
         Long archived = digests.get(end);
+        if (archived == null && end == catalog.newest()) {
+            archived = digestOfBase(history, catalog, end);
+        }
         OptionalLong own = end == now.revision() ? OptionalLong.of(now.rows().low()) : tail.digestAt(end);
         if (archived == null || own.isEmpty()) {
             return Relation.UNKNOWN;
         }
         return own.getAsLong() == archived ? Relation.PAST : Relation.OTHER;
+    }
+
+    /** A history may have no log: it has just begun, or was idle until its segments expired. */
+    private static @Nullable Long digestOfBase(Archive history, Catalog catalog, long revision) throws IOException {
+        for (Base base : catalog.bases()) {
+            if (base.revision() == revision) {
+                try {
+                    return new SnapshotReader(history.snapshot(base))
+                            .header()
+                            .rows()
+                            .low();
+                } catch (Archive.DamagedException | DamagedSnapshotException | UnknownFormatException unreadable) {
+                    return null;
+                }
+            }
+        }
+        return null;
     }
 
     private static boolean overlaps(Segment segment, List<Segment> all) {

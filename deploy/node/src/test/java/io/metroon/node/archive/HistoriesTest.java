@@ -122,6 +122,62 @@ class HistoriesTest {
     }
 
     @Test
+    void aHistoryWithoutALog_isContinuedByTheClusterOfItsBase() throws IOException {
+        Cluster abandoned = founded();
+        Cluster setBack = abandoned.copy();
+        abandoned.put(3).settle();
+        setBack.settle();
+        assertThat(archive().history(2).catalog().segments()).isEmpty();
+
+        Cluster restarted = setBack.copy().put(1).settle();
+
+        assertThat(archive().histories()).isEqualTo(2);
+        assertThat(restored(2)).isEqualTo(restarted.state());
+    }
+
+    @Test
+    void aHistoryWithoutALog_isNotContinuedFromAnotherStateOfThatRevision() throws IOException {
+        Cluster original = founded();
+        Cluster copy = original.copy().put(1).copy();
+        Cluster other = original.copy().put(1).copy();
+        original.put(3).settle();
+        copy.settle();
+
+        other.put(1).settle();
+
+        assertThat(restored(2)).isEqualTo(copy.state());
+        assertThat(restored(3)).isEqualTo(other.state());
+    }
+
+    /** All that the log can record, a copy has too. So nothing tells it from the original after a gap. */
+    @Test
+    void aCopyThatCannotCompare_leavesTheHistoryOfItsOriginalAlone() throws IOException {
+        Cluster abandoned = founded();
+        Cluster original = abandoned.copy();
+        abandoned.put(3).settle();
+        Cluster copy = original.put(1).settle().copy();
+        original.put(1).settle();
+
+        copy.put(5).copy().settle();
+
+        assertThat(restored(2)).isEqualTo(original.state());
+    }
+
+    /** It may as well have been lost. */
+    @Test
+    void aLastHistoryThatWasRemoved_isNotPassedOver(@TempDir Path away) throws IOException {
+        Cluster original = founded();
+        Cluster copy = original.copy();
+        original.put(2).settle();
+        copy.put(1).settle();
+        Files.move(directory.resolve("history-2"), away.resolve("removed"));
+        original.put(1).settle();
+
+        assertThatThrownBy(() -> restored(null)).hasMessageContaining("This is history 2");
+        assertThat(restored(1)).isEqualTo(original.state());
+    }
+
+    @Test
     void whateverCopiesDo_eachHasItsNewestStateInSomeHistory() throws IOException {
         Random random = new Random(18);
         List<Cluster> clusters = new ArrayList<>(List.of(founded()));
