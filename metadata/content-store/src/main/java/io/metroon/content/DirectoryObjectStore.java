@@ -5,13 +5,16 @@ import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -22,9 +25,16 @@ final class DirectoryObjectStore implements ObjectStore {
     private static final Duration ABANDONED_AFTER = Duration.ofHours(1);
 
     private final Path root;
+    /** Whether the directory may be another user's, who must read what is written, and can put links into it. */
+    private final boolean guest;
 
     DirectoryObjectStore(Path root) {
+        this(root, false);
+    }
+
+    DirectoryObjectStore(Path root, boolean guest) {
         this.root = root.toAbsolutePath();
+        this.guest = guest;
     }
 
     @Override
@@ -32,10 +42,15 @@ final class DirectoryObjectStore implements ObjectStore {
         Path target = root.resolve(name);
         Path directory = create(parent(target));
         Path unfinished = create(root.resolve(UNFINISHED));
-        deleteAbandoned(unfinished);
-        Path temporary = Files.createTempFile(unfinished, "", "");
+        if (!guest) {
+            deleteAbandoned(unfinished);
+        }
+        // Only its owner can read a temporary file.
+        Path temporary = guest
+                ? Files.createFile(unfinished.resolve(UUID.randomUUID().toString()))
+                : Files.createTempFile(unfinished, "", "");
         try {
-            Files.write(temporary, bytes);
+            Files.write(temporary, bytes, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS);
             sync(temporary);
             Files.move(temporary, target, StandardCopyOption.ATOMIC_MOVE);
             sync(directory);

@@ -29,6 +29,11 @@ public interface ObjectStore extends AutoCloseable {
         return ObjectStoreProvider.at(location, ObjectStoreProvider::open);
     }
 
+    /** As {@link #open}, for a command that root may run: in a directory it writes with the mode that the umask leaves, and cleans nothing up. */
+    static ObjectStore openAsGuest(String location) throws IOException {
+        return location.contains("://") ? open(location) : new DirectoryObjectStore(Path.of(location), true);
+    }
+
     /** Writes or replaces an object in one step. It is durable when this returns. */
     void put(String name, byte[] bytes) throws IOException;
 

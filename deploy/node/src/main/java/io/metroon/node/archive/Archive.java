@@ -146,7 +146,7 @@ public final class Archive implements AutoCloseable {
      * @param plain whether to open the archive from before the encryption
      */
     public static Archive open(String location, Identities identities, boolean plain) throws IOException {
-        ObjectStore all = ObjectStore.open(location);
+        ObjectStore all = ObjectStore.openAsGuest(location);
         try {
             Archive archive = new Archive(all);
             if (!plain && (all.has(ENCRYPTED + OWNER) || !keyFiles(all).ids().isEmpty())) {

@@ -94,6 +94,7 @@ final class ArchiveWriter {
     private volatile String logAlarm = "";
     private volatile String maintenanceAlarm = "";
     private volatile String historyAlarm = "";
+    private volatile String drillAlarm = "";
 
     /** The node whose history is archived. Thread-safe. */
     interface Source {
@@ -183,7 +184,7 @@ final class ArchiveWriter {
             if (whole) {
                 completeMillis = steadyMillis;
             }
-            drill = archive.lastDrill();
+            readDrill();
             logAlarm = logged(
                     logAlarm,
                     whole || ranges.isEmpty()
@@ -194,6 +195,17 @@ final class ArchiveWriter {
         } catch (IOException | RuntimeException e) {
             logAlarm = logged(logAlarm, "the archive can't be written: " + reason(e));
             failing = true;
+        }
+    }
+
+    /** Another user may have left the result. The archive can be written without it. */
+    private void readDrill() {
+        try {
+            drill = archive.lastDrill();
+            drillAlarm = "";
+        } catch (IOException e) {
+            drill = Optional.empty();
+            drillAlarm = logged(drillAlarm, "the result of the archive's last drill can't be read: " + reason(e));
         }
     }
 
@@ -670,7 +682,8 @@ final class ArchiveWriter {
     }
 
     List<String> alarms() {
-        List<String> alarms = new ArrayList<>(List.of(logAlarm, maintenanceAlarm, historyAlarm, deletionAlarm));
+        List<String> alarms =
+                new ArrayList<>(List.of(logAlarm, maintenanceAlarm, historyAlarm, deletionAlarm, drillAlarm));
         alarms.removeIf(String::isEmpty);
         archive.keysAlarm().ifPresent(alarms::add);
         if (followsPlain && ranges.isEmpty()) {

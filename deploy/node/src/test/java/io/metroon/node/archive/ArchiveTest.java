@@ -28,6 +28,7 @@ import io.metroon.node.status.ArchiveStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -568,6 +569,37 @@ class ArchiveTest implements ArchiveWriter.Source {
         settle();
         assertThat(writer.alarms()).isEmpty();
         requireExact(namespace.revision());
+    }
+
+    @Test
+    void aDrillThatCannotBeRead_isAnAlarmOfItsOwn_andDelaysNoEntry() throws IOException {
+        Files.createDirectory(directory.resolve("drill"));
+        settle();
+        putInline("/a");
+
+        assertThat(writer.alarms()).singleElement().asString().contains("last drill can't be read");
+        assertThat(writer.hasWork()).isTrue();
+
+        Files.delete(directory.resolve("drill"));
+        settle();
+        assertThat(writer.alarms()).isEmpty();
+    }
+
+    @Test
+    void aDrill_leavesAResultThatOthersCanRead_andDeletesNothingBehindALink(@TempDir Path other) throws IOException {
+        Path foreign = Files.writeString(other.resolve("foreign"), "kept");
+        Files.setLastModifiedTime(foreign, FileTime.fromMillis(0));
+        Files.delete(directory.resolve("unfinished"));
+        Files.createSymbolicLink(directory.resolve("unfinished"), other);
+        Files.createSymbolicLink(directory.resolve("drill"), foreign);
+
+        try (Archive opened = Archive.open(directory.toString())) {
+            opened.report(new DrillResult(true, 1, 1));
+        }
+
+        assertThat(foreign).hasContent("kept");
+        assertThat(Files.getPosixFilePermissions(directory.resolve("drill")))
+                .isEqualTo(Files.getPosixFilePermissions(foreign));
     }
 
     @Test
