@@ -29,7 +29,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -105,14 +107,36 @@ public final class DirectoryRestore {
                 copy(source, top, copy);
                 send();
                 move(source, top, copy, to);
-            } finally {
-                cluster.delete(staging, true);
+            } catch (RuntimeException failure) {
+                try {
+                    discard(staging);
+                } catch (RuntimeException left) {
+                    failure.addSuppressed(left);
+                }
+                throw failure;
             }
+            cluster.delete(staging);
         } catch (RefusedException e) {
             throw LocalClusterException.refused(
                     e.code().name(), "at revision " + state.header().revision() + ", " + e.getMessage());
         }
         return new Copied(entries, properties, objects, withheld, uploads);
+    }
+
+    /** Entry by entry: a recursive delete goes to the trash, where it could push out what somebody needs. */
+    private void discard(MetroonPath staging) {
+        batch.clear();
+        batchBytes = 0;
+        Deque<MetroonPath> directories = new ArrayDeque<>();
+        cluster.walk(staging).forEach(entry -> {
+            if (entry.isDirectory()) {
+                directories.push(entry.path());
+            } else {
+                add(new Operation.Delete(entry.path(), false, Precondition.NONE), 0);
+            }
+        });
+        directories.forEach(directory -> add(new Operation.Delete(directory, false, Precondition.NONE), 0));
+        send();
     }
 
     /** Only the directory of an upload has no versions. In any other, each step of the copy would leave one, perhaps locked. */

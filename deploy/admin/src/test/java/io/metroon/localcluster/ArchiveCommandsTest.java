@@ -18,6 +18,7 @@ import io.metroon.client.Stat;
 import io.metroon.client.Versions;
 import io.metroon.content.Hashes;
 import io.metroon.content.ObjectStore;
+import io.metroon.content.Transfers;
 import io.metroon.localcluster.released.BucketServer;
 import io.metroon.node.MetroonNode;
 import io.metroon.node.archive.Archive;
@@ -51,6 +52,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
@@ -147,6 +150,45 @@ class ArchiveCommandsTest {
             assertThat(describe(fs, "/shared/p")).isEqualTo(before);
             assertThat(fs.list("/").entries()).hasSize(1);
             assertThat(fs.list("/shared").entries()).hasSize(1);
+        }
+    }
+
+    @Test
+    void aFailedRestore_leavesNothingInTheTrash_andNamesItsCauseEvenIfItCannotCleanUp() throws Exception {
+        startArchiving(false, config -> config);
+        try (BlockingMetroonClient fs = client()) {
+            fs.createDirectories("/p/a/b");
+            fs.createSymlink("/p/a/link", "/p");
+            fs.createFile("/p/z");
+            fs.execute(new Operation.Write(MetroonPath.of("/p/z"), 1 << 20, ByteBuffer.allocate(100_000)));
+            String archive = archived(fs);
+            Path chunk;
+            try (Stream<Path> files = Files.walk(Path.of(archive, "chunks"))) {
+                chunk = files.filter(Files::isRegularFile).findFirst().orElseThrow();
+            }
+            List<String> before = describe(fs, "/p");
+            Files.writeString(chunk, "rot");
+
+            assertThat(run("restore", archive, "--path", "/p", "--to", "/q")).contains("is damaged");
+            assertThat(fs.trash().list()).isEmpty();
+            assertThat(fs.list("/").entries()).hasSize(1);
+            assertThat(describe(fs, "/p")).isEqualTo(before);
+
+            // The restore waits at a pipe, until a snapshot keeps its directory from being deleted.
+            Files.delete(chunk);
+            assertThat(new ProcessBuilder("mkfifo", chunk.toString()).start().waitFor())
+                    .isZero();
+            Executor daemons = task -> Transfers.threads("test").newThread(task).start();
+            FutureTask<String> restore = new FutureTask<>(() -> run("restore", archive, "--path", "/p", "--to", "/q"));
+            daemons.execute(restore);
+            await().atMost(TIMEOUT).until(() -> fs.list("/").entries().size() == 2);
+            String staging = "/" + fs.list("/").entries().get(0).name();
+            assertThat(run("snapshot", "create", staging, "s")).startsWith("0 ");
+            daemons.execute(new FutureTask<>(() -> Files.writeString(chunk, "rot")));
+
+            assertThat(restore.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
+                    .doesNotStartWith("0 ")
+                    .contains("is damaged");
         }
     }
 
