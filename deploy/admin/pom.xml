@@ -48,6 +48,20 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- For its proxy before an S3 server. -->
+      <groupId>io.metroon</groupId>
+      <artifactId>metroon-s3-content-store</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
       <groupId>io.metroon</groupId>
       <artifactId>metroon-embedded</artifactId>
       <version>${project.version}</version>

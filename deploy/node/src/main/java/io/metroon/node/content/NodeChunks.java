@@ -403,6 +403,11 @@ final class NodeChunks implements ContentStore {
         return failure.isEmpty() ? bucket().map(ContentStore::alarms).orElseGet(plain::alarms) : List.of(failure);
     }
 
+    /** Whether the store as a whole is known to fail. A bucket also has alarms about single objects. */
+    boolean isFailing() {
+        return bucket().map(SharedStore::isFailing).orElseGet(() -> !alarms().isEmpty());
+    }
+
     @Override
     public synchronized void close() {
         confirmations.shutdown();

@@ -113,7 +113,7 @@ final class Packer {
             bytes = plan.bytes(runs, store::readWhole);
         } catch (ContentStoreException e) {
             // One unreadable chunk must not end the packing of all others.
-            if (!e.isLoss() && !store.alarms().isEmpty()) {
+            if (!e.isLoss() && store.isFailing()) {
                 throw e;
             }
             LOG.warn("a part of content {} can't be packed now: {}", content, e.getMessage());

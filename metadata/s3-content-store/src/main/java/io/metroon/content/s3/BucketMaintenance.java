@@ -30,8 +30,15 @@ final class BucketMaintenance {
     private final PlainChunks plain;
     private final BucketOwnership ownership;
     private final Deletions deletions;
+    private final UnreadableChunks unreadable;
 
-    BucketMaintenance(BucketChunks chunks, PlainChunks plain, BucketOwnership ownership, Deletions deletions) {
+    BucketMaintenance(
+            BucketChunks chunks,
+            PlainChunks plain,
+            BucketOwnership ownership,
+            Deletions deletions,
+            UnreadableChunks unreadable) {
+        this.unreadable = unreadable;
         this.plain = plain;
         this.deletions = deletions;
         this.chunks = chunks;
@@ -168,7 +175,9 @@ final class BucketMaintenance {
             ChunkFormat.decodeWhole(chunk, chunks.file(chunk));
             return new Scrub(1, 0, 0);
         } catch (ContentStoreException e) {
-            if (e.kind() != Kind.MISSING && e.kind() != Kind.DAMAGED) {
+            if (unreadable.note(chunk, e)) {
+                return Scrub.NONE;
+            } else if (!e.isLoss()) {
                 throw e;
             }
             return holdings.holds(chunk) ? new Scrub(0, 0, 1) : Scrub.NONE;

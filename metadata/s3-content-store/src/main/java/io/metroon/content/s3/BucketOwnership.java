@@ -90,6 +90,15 @@ final class BucketOwnership {
         return owners.isEmpty();
     }
 
+    /** Whether the store delivers the object now, which shows that it doesn't refuse all reads. */
+    boolean isDelivered() {
+        try {
+            return !owners().isEmpty();
+        } catch (ContentStoreException ofAll) {
+            return false;
+        }
+    }
+
     /** The other clusters at the last check. */
     List<String> others() {
         return others;

@@ -13,7 +13,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
 /** Encrypts the chunks from before there were keys. The bucket is the only record of progress, so a restart loses none. Blocks. */
-record PlainChunks(Bucket bucket, BucketChunks chunks, BucketOwnership ownership, Deletions deletions) {
+record PlainChunks(
+        Bucket bucket,
+        BucketChunks chunks,
+        BucketOwnership ownership,
+        Deletions deletions,
+        UnreadableChunks unreadable) {
     /** A restored cluster that joins meanwhile gets the keys, so this only has to notice one that takes over. */
     private static final int CHUNKS_PER_CHECK = 512;
 
@@ -52,16 +57,31 @@ record PlainChunks(Bucket bucket, BucketChunks chunks, BucketOwnership ownership
 
     /** Returns why the plain object stays. One bad object must not keep the others plain. */
     Optional<String> encrypt(Chunk chunk, Keyring keys, ContentStore.Holdings holdings) throws ContentStoreException {
+        byte[] bytes = null;
         try {
             if (!holdings.isGarbage(chunk)) {
-                chunks.encrypted(keys).put(chunk, chunks.plain().check(chunk));
+                bytes = chunks.plain().check(chunk);
             }
         } catch (ContentStoreException e) {
-            if (!e.isLoss()) {
+            if (unreadable.note(chunk, e)) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            } else if (!e.isLoss()) {
                 throw e;
             } else if (e.kind() == ContentStoreException.Kind.DAMAGED) {
                 return Optional.of(e.getMessage() + ". \"metroon fsck --read\" names its files");
             }
+        }
+        try {
+            if (bytes != null) {
+                chunks.encrypted(keys).put(chunk, bytes);
+            }
+        } catch (ContentStoreException e) {
+            if (!S3Errors.isRefusal(e)) {
+                throw e;
+            }
+            // Fails if the store takes no object at all.
+            bucket.probe();
+            return Optional.of(String.valueOf(e.getMessage()));
         }
         String name = chunks.plain().name(chunk);
         return deletions.delete(name) ? Optional.empty() : Optional.of(name + ", which the store doesn't delete");

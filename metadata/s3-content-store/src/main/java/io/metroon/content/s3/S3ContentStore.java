@@ -64,6 +64,7 @@ final class S3ContentStore implements SharedStore {
     private final ThreadPoolExecutor uploads;
     private final ThreadPoolExecutor downloads;
     private final BucketOwnership ownership;
+    private final UnreadableChunks unreadable;
     private final Duration patience;
     private final Deletions deletions = new Deletions(this::deleteObject);
     private final AtomicReference<String> accessAlarm = new AtomicReference<>("");
@@ -81,8 +82,9 @@ final class S3ContentStore implements SharedStore {
         bucket = Bucket.open(settings);
         ownership = new BucketOwnership(bucket, settings.cluster());
         chunks = new BucketChunks(bucket);
-        plain = new PlainChunks(bucket, chunks, ownership, deletions);
-        maintenance = new BucketMaintenance(chunks, plain, ownership, deletions);
+        unreadable = new UnreadableChunks(chunks, ownership);
+        plain = new PlainChunks(bucket, chunks, ownership, deletions, unreadable);
+        maintenance = new BucketMaintenance(chunks, plain, ownership, deletions, unreadable);
         // Each has a chunk on the heap.
         int threads = (int) Math.max(
                 1, Math.min(settings.connections() / 2, Runtime.getRuntime().maxMemory() / 7 / Chunk.BYTES_MAX));
@@ -112,6 +114,7 @@ final class S3ContentStore implements SharedStore {
         } catch (ContentStoreException e) {
             throw raise(e);
         }
+        unreadable.retry();
         if (needsProbe) {
             probe();
         }
@@ -178,7 +181,8 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public List<String> alarms() {
-        return Stream.concat(failure().or(this::sharing).stream(), deletions.alarm().stream())
+        return Stream.of(failure().or(this::sharing), deletions.alarm(), unreadable.alarm())
+                .flatMap(Optional::stream)
                 .toList();
     }
 
@@ -359,7 +363,7 @@ final class S3ContentStore implements SharedStore {
     }
 
     private <T> CompletionStage<T> download(Chunk chunk, Bucket.Request<T> request) {
-        return on(downloads, chunk, this::raise, () -> {
+        return on(downloads, chunk, failure -> unreadable.note(chunk, failure) ? failure : raise(failure), () -> {
             try {
                 return request.send();
             } catch (ContentStoreException e) {

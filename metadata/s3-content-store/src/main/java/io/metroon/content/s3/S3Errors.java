@@ -58,6 +58,13 @@ final class S3Errors {
         return failure.getCause() instanceof AwsServiceException answer && answer.isThrottlingException();
     }
 
+    /** Whether the store has answered with an error that may concern only one object, and doesn't say that it is lost. */
+    static boolean isRefusal(ContentStoreException failure) {
+        return failure.kind() == Kind.UNAVAILABLE
+                && failure.getCause() instanceof AwsServiceException
+                && !isRateLimit(failure);
+    }
+
     /** Whether the condition of a write was false, or another write came in between. */
     static boolean isConflict(ContentStoreException failure) {
         return failure.kind() == Kind.MISSING || hasStatus(failure, 412) || hasStatus(failure, 409);

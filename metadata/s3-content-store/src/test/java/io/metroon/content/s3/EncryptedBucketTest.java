@@ -35,6 +35,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Encrypted chunks in a real S3 server, whose objects the test changes. */
 @Tag("full")
@@ -198,6 +200,31 @@ class EncryptedBucketTest implements KeySource {
         known = Optional.of(ring);
         requireAll();
         assertThat(s3.objects()).isEqualTo(1L + model.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "PUT"})
+    void anObjectThatTheStoreRefuses_staysPlain_andKeepsNoOtherSo(String method) throws IOException {
+        // More than are in flight at once.
+        for (int length = 1; length <= 20; length++) {
+            put(length);
+        }
+        Chunk first = model.keySet().iterator().next();
+        String refused = method.equals("GET") ? first.name() : object(first);
+        known = Optional.of(ring.withPlainChunks(true));
+        try (FaultyLink link = new FaultyLink(s3.port());
+                SharedStore far = SharedStore.open(
+                        store.location().replace("http://127.0.0.1:" + s3.port(), link.url()), "c1", true, this)) {
+            link.error = head -> head.startsWith(method) && head.contains(refused) ? "403 AccessDenied" : "";
+
+            assertThatThrownBy(() -> far.encryptPlain(ring, holdings, bytes -> {}))
+                    .hasMessageContainingAll("1 are left", refused);
+        }
+
+        assertThat(model.keySet())
+                .filteredOn(chunk -> s3.has(PREFIX + LackingChunks.name(chunk)))
+                .containsExactly(first);
+        requireAll();
     }
 
     @Test

@@ -328,6 +328,31 @@ class FarBucketTest {
         assertThat(store.alarms()).isEmpty();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"403 AccessDenied", "500 InternalError"})
+    void anObjectThatCannotBeRead_isNamedAndStopsNoScrub_unlessNoneCan(String refusal) throws IOException {
+        Chunk refused = stored(10);
+        Chunk later = new Chunk(refused.hash(), 10, 2);
+        server.write(key(later), ChunkFormat.encode(later, bytes(10)));
+        holdings.hold(refused);
+        holdings.hold(later);
+        int part = refused.hash()[0] & 0xFF;
+        link.error = head -> head.contains(refused.name()) ? refusal : "";
+
+        assertThat(store.scrub(part, holdings, bytes -> {})).isEqualTo(new ContentStore.Scrub(1, 0, 0));
+        assertThat(store.alarms()).singleElement().asString().contains("1 chunks can't be read", refused.name());
+        assertThatThrownBy(() -> store.readWhole(refused))
+                .isInstanceOfSatisfying(
+                        ContentStoreException.class, e -> assertThat(e.isLoss()).isFalse());
+        assertThat(store.isFailing()).isFalse();
+
+        link.error = head -> "403 AccessDenied";
+        assertThatThrownBy(() -> store.scrub(part, holdings, bytes -> {})).hasMessageContaining("AccessDenied");
+        link.error = head -> "";
+        store.check();
+        assertThat(store.alarms()).isEmpty();
+    }
+
     @Test
     void aRateLimit_thatOutlastsTheRetriesOfTheClient_onlyDelaysADeletion() throws IOException {
         Chunk chunk = stored(10);

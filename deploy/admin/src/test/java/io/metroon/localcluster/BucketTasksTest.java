@@ -1,0 +1,105 @@
+package io.metroon.localcluster;
+
+import static io.metroon.localcluster.OperatedCluster.soon;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.content.s3.FaultyLink;
+import io.metroon.localcluster.OperatedCluster.Answer;
+import io.metroon.localcluster.released.BucketServer;
+import io.metroon.node.config.ContentSettings;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The move to a bucket, changes of its parameters, and its upkeep, when a file, a disk or an object is in the way. */
+@Tag("full")
+@Tag("bucket")
+@SuppressWarnings("NullAway.Init") // each test starts them
+class BucketTasksTest {
+    private static final ContentSettings PLAIN = settings(ContentSettings.EMBEDDED, Map.of());
+
+    @TempDir
+    Path temporary;
+
+    private OperatedCluster cluster;
+    private AcknowledgedFiles files;
+    private BucketServer s3;
+    private FaultyLink link;
+
+    /** Without a cache, and with unused chunks kept for an hour. */
+    private static ContentSettings settings(String store, Map<String, String> settings) {
+        return new ContentSettings(store, settings, 1L << 30, 3_600_000, 0, 300, 0, 1, 0);
+    }
+
+    private void start(int nodes, boolean hasDisks) throws Exception {
+        cluster = new OperatedCluster(temporary, nodes, PLAIN, hasDisks);
+        files = new AcknowledgedFiles(cluster);
+        s3 = cluster.startBucket();
+        link = linkTo(s3);
+    }
+
+    private void startInBucket(int nodes) throws Exception {
+        start(nodes, false);
+        moveTo(behind(link, s3));
+        awaitMoved();
+    }
+
+    @AfterEach
+    void stop() throws IOException {
+        cluster.close();
+        s3.close();
+        link.close();
+    }
+
+    private static FaultyLink linkTo(BucketServer server) throws IOException {
+        return new FaultyLink(URI.create(server.endpoint()).getPort());
+    }
+
+    private static String behind(FaultyLink proxy, BucketServer server) {
+        return server.location().replace(server.endpoint(), proxy.url());
+    }
+
+    private void moveTo(String location) {
+        cluster.must(1, "POST", "/v1/space/move", "{\"to\":\"" + location + "\"}");
+    }
+
+    /** What {@code space move} waits for. */
+    private boolean hasMoved(int asked) {
+        JsonNode space = cluster.must(asked, "GET", "/v1/space", "").json();
+        return space.findValuesAsText("bytesToMove").stream()
+                        .filter("0"::equals)
+                        .count()
+                == cluster.nodes().size();
+    }
+
+    private void awaitMoved() {
+        soon().until(() -> cluster.nodes().stream().allMatch(this::hasMoved));
+    }
+
+    @Test
+    void anObjectThatCannotBeRead_stopsNoPackingOfOthers() throws Exception {
+        startInBucket(1);
+        byte[] first = AcknowledgedFiles.bytes(1, 512 << 10);
+        byte[] second = AcknowledgedFiles.bytes(2, first.length);
+        byte[] patch = AcknowledgedFiles.bytes(3, 384 << 10);
+        String refused = AcknowledgedFiles.hash(first);
+        link.error = head -> head.startsWith("GET") && head.contains(refused) ? "403 AccessDenied" : "";
+        for (byte[] bytes : new byte[][] {first, second}) {
+            String file = "/v1/content/" + AcknowledgedFiles.hash(bytes);
+            soon().until(() -> cluster.call(1, "PUT", file, bytes), Answer::ok);
+            soon().until(() -> cluster.call(1, "PATCH", file + "?offset=0", patch), Answer::ok);
+        }
+
+        String rest = AcknowledgedFiles.hash(Arrays.copyOfRange(second, patch.length, second.length));
+        soon().until(() -> s3.chunkHashes(BucketServer.PREFIX).contains(rest));
+
+        assertThat(cluster.alarms(1)).contains(refused).doesNotContain("large content can't");
+    }
+}
