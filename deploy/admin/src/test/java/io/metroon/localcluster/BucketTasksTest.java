@@ -4,6 +4,7 @@ import static io.metroon.localcluster.OperatedCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.content.ObjectStore;
 import io.metroon.content.s3.FaultyLink;
 import io.metroon.localcluster.OperatedCluster.Answer;
 import io.metroon.localcluster.released.BucketServer;
@@ -12,7 +13,9 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -83,6 +86,20 @@ class BucketTasksTest {
         soon().until(() -> cluster.nodes().stream().allMatch(this::hasMoved));
     }
 
+    private String writeOne(String directory) {
+        Set<String> before = files.hashes();
+        files.write(1, () -> 1, directory);
+        return files.hashes().stream()
+                .filter(hash -> !before.contains(hash))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private JsonNode sweepAround(String hash) {
+        return cluster.must(1, "POST", "/v1/space/sweep", "{\"part\":" + HexFormat.fromHexDigits(hash, 0, 2) + "}")
+                .json();
+    }
+
     @Test
     void anObjectThatCannotBeRead_stopsNoPackingOfOthers() throws Exception {
         startInBucket(1);
@@ -101,5 +118,20 @@ class BucketTasksTest {
         soon().until(() -> s3.chunkHashes(BucketServer.PREFIX).contains(rest));
 
         assertThat(cluster.alarms(1)).contains(refused).doesNotContain("large content can't");
+    }
+
+    @Test
+    void theAlarmForALostObject_outlastsARestart() throws Exception {
+        startInBucket(1);
+        String hash = writeOne("");
+        String folder = hash.substring(0, 2);
+        try (ObjectStore objects = ObjectStore.open(s3.location())) {
+            objects.list(folder, (name, bytes) -> objects.delete(folder + '/' + name));
+        }
+        assertThat(sweepAround(hash).path("lacking").asInt()).isEqualTo(1);
+
+        cluster.restart(1, PLAIN);
+
+        soon().until(() -> cluster.alarms(1), alarms -> alarms.contains("1 chunks of files are not in the bucket"));
     }
 }

@@ -1,15 +1,22 @@
 package io.metroon.content;
 
 import io.metroon.content.ContentStore.Sweep;
+import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that an idle node sends to the bucket. Each node checks its access every ten sweeps. Every sixty, and at least each hour,
  * the leader compares one of 256 parts with the namespace, which finds lost objects and those of uploads that died with their node. The
- * wall clock chooses the part, so restarts and elections don't set the comparison back. One thread runs the rounds.
+ * wall clock chooses the part, so restarts and elections don't set the comparison back.
+ * A node that has missed chunks compares their parts as often, whether or not it leads. One thread runs the rounds.
  */
 public final class BucketSweep {
     private static final int SWEEPS_PER_CHECK = 10;
@@ -19,6 +26,7 @@ public final class BucketSweep {
     private final long sweepMillis;
     private final long partMillis;
     private final AtomicLongArray missing = new AtomicLongArray(PARTS);
+    private volatile @Nullable Path file;
     private long checkedMillis;
     private long comparedSlot;
 
@@ -26,6 +34,19 @@ public final class BucketSweep {
         this.sweepMillis = sweepMillis;
         partMillis = Math.min(SWEEPS_PER_PART * sweepMillis, TimeUnit.HOURS.toMillis(1));
         comparedSlot = nowMillis / partMillis;
+    }
+
+    /** Takes the counts from a file, and keeps them there from now on. Call it before the first comparison. */
+    public void keepIn(Path counts) {
+        file = counts;
+        try {
+            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(counts));
+            for (int part = 0; part < PARTS && bytes.capacity() == PARTS * Long.BYTES; part++) {
+                missing.set(part, Math.max(0, bytes.getLong()));
+            }
+        } catch (IOException none) {
+            // Later comparisons find what is missing.
+        }
     }
 
     /** Does what is due. Chunks are rightly absent while they are {@code moving}. */
@@ -46,14 +67,64 @@ public final class BucketSweep {
             return Sweep.NONE;
         }
         comparedSlot = nowMillis / partMillis;
-        return compare(bucket, (int) (comparedSlot % PARTS), holdings);
+        Sweep found = Sweep.NONE;
+        for (int step = 0; step < PARTS; step++) {
+            int part = (int) ((comparedSlot + step) % PARTS);
+            if (missing.get(part) > 0 || (step == 0 && holdings.leads())) {
+                found = found.plus(compare(bucket, part, holdings));
+            }
+        }
+        return found;
     }
 
-    /** Thread-safe. */
+    /** Lists a part, on any node. Thread-safe. */
     public Sweep compare(SharedStore bucket, int part, ContentStore.Holdings holdings) throws IOException {
-        Sweep found = bucket.sweep(part, holdings);
-        missing.set(part, found.missing());
+        Sweep found = bucket.sweep(part, asLeader(holdings));
+        count(part, found);
         return found;
+    }
+
+    private synchronized void count(int part, Sweep found) {
+        long before = missing.get(part);
+        // A chunk whose lookup has failed may still be missing.
+        missing.set(part, Math.max(found.missing(), Math.min(before, found.lacking())));
+        Path counts = file;
+        if (counts != null && missing.get(part) != before) {
+            ByteBuffer bytes = ByteBuffer.allocate(PARTS * Long.BYTES);
+            IntStream.range(0, PARTS).mapToLong(missing::get).forEach(bytes::putLong);
+            try {
+                Files.write(counts, bytes.array());
+            } catch (IOException fullOrFailed) {
+                // The count then lasts until a restart.
+            }
+        }
+    }
+
+    /** Holdings with which a store sweeps on any node. Garbage stays garbage, so any node may delete it. */
+    public static ContentStore.Holdings asLeader(ContentStore.Holdings node) {
+        return new AsLeader(node);
+    }
+
+    private record AsLeader(ContentStore.Holdings node) implements ContentStore.Holdings {
+        @Override
+        public boolean holds(Chunk chunk) {
+            return node.holds(chunk);
+        }
+
+        @Override
+        public List<Chunk> held(Chunk after, int chunksMax) {
+            return node.held(after, chunksMax);
+        }
+
+        @Override
+        public boolean isGarbage(Chunk chunk) {
+            return node.isGarbage(chunk);
+        }
+
+        @Override
+        public boolean leads() {
+            return true;
+        }
     }
 
     /** The chunks that the last comparison of each part has missed. */

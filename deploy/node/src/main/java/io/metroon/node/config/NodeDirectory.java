@@ -77,6 +77,11 @@ public record NodeDirectory(Path root) {
         return root.resolve("lost-chunks");
     }
 
+    /** How many chunks the sweeps of this node have missed in each part of the bucket. */
+    public Path missingInBucket() {
+        return root.resolve("missing-in-bucket");
+    }
+
     /** How far the scrub of chunks has come. */
     public Path scrubPosition() {
         return root.resolve("scrub-position");

@@ -1,14 +1,12 @@
 package io.metroon.node.content;
 
 import io.metroon.content.BucketSweep;
-import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Keyring;
@@ -19,6 +17,7 @@ import io.metroon.node.status.SpaceStatus;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Collections;
@@ -76,6 +75,7 @@ final class BucketControl implements SpaceAdmin {
             LockedContent locked,
             S3SecretCheck secrets,
             long sweepMillis,
+            Path missingCounts,
             Supplier<CompletionStage<SpaceStatus>> counted) {
         this.replica = replica;
         this.chunks = chunks;
@@ -88,6 +88,7 @@ final class BucketControl implements SpaceAdmin {
         this.counted = counted;
         sweepNanos = TimeUnit.MILLISECONDS.toNanos(sweepMillis);
         sweep = new BucketSweep(sweepMillis, System.currentTimeMillis());
+        sweep.keepIn(missingCounts);
     }
 
     /** Moves chunks, and sends the requests that are due. For one thread. Blocks. */
@@ -361,32 +362,9 @@ final class BucketControl implements SpaceAdmin {
                 log.apply(new ContentChange.Collect(List.of()));
             }
             return chunks.placement().isInBucket()
-                    ? sweep.compare(chunks.requireBucket(), part, new AsLeader(holdings))
-                    : chunks.sweep(part, new AsLeader(holdings));
+                    ? sweep.compare(chunks.requireBucket(), part, holdings)
+                    : chunks.sweep(part, BucketSweep.asLeader(holdings));
         });
-    }
-
-    /** Garbage stays garbage, so any node may delete it. */
-    private record AsLeader(ContentStore.Holdings node) implements ContentStore.Holdings {
-        @Override
-        public boolean holds(Chunk chunk) {
-            return node.holds(chunk);
-        }
-
-        @Override
-        public List<Chunk> held(Chunk after, int chunksMax) {
-            return node.held(after, chunksMax);
-        }
-
-        @Override
-        public boolean isGarbage(Chunk chunk) {
-            return node.isGarbage(chunk);
-        }
-
-        @Override
-        public boolean leads() {
-            return true;
-        }
     }
 
     private <T> CompletionStage<T> command(Callable<T> work) {

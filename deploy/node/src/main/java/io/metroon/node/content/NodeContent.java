@@ -143,6 +143,7 @@ public final class NodeContent {
                 locked,
                 secrets,
                 sweepMillis,
+                directory.missingInBucket(),
                 () -> CompletableFuture.supplyAsync(this::settledSpace, blocking));
 
         encryption = new KeyDuties(store.keys(), replica, store, peers, holdings);

@@ -145,6 +145,29 @@ class FarBucketTest {
     }
 
     @Test
+    void aLostChunk_countsOnAnyNode_untilAListingFindsIt() throws IOException {
+        Chunk chunk = stored(10);
+        int part = chunk.hash()[0] & 0xFF;
+        long hour = 3_600_000;
+        holdings.hold(chunk);
+        server.delete(key(chunk));
+        BucketSweep sweep = new BucketSweep(60_000, (part + 255) * hour);
+        sweep.compare(store, part, holdings);
+        holdings.lead(false);
+
+        sweep.round(store, holdings, false, (part + 256) * hour);
+        assertThat(sweep.missing()).as("in the hour of its part").isEqualTo(1);
+        link.error = head -> head.contains(chunk.name()) ? "403 AccessDenied" : "";
+        sweep.round(store, holdings, false, (part + 257) * hour);
+        assertThat(sweep.missing()).as("while the store doesn't tell").isEqualTo(1);
+
+        link.error = head -> "";
+        stored(10);
+        sweep.round(store, holdings, false, (part + 258) * hour);
+        assertThat(sweep.missing()).isZero();
+    }
+
+    @Test
     void readersOfAChunk_shareOneRequest_andALoneSmallReadFetchesOnlyItsBlock() throws IOException {
         Chunk chunk = stored(MIB);
         link.delayMillis = 30;
