@@ -8,14 +8,20 @@ import io.metroon.content.ObjectStore;
 import io.metroon.content.s3.FaultyLink;
 import io.metroon.localcluster.OperatedCluster.Answer;
 import io.metroon.localcluster.released.BucketServer;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ContentSettings;
+import io.metroon.testing.FaultyDisk;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -98,6 +104,66 @@ class BucketTasksTest {
     private JsonNode sweepAround(String hash) {
         return cluster.must(1, "POST", "/v1/space/sweep", "{\"part\":" + HexFormat.fromHexDigits(hash, 0, 2) + "}")
                 .json();
+    }
+
+    @Test
+    void aCutFile_leavesItsDisk_whenTheBucketHasTheChunk() throws Exception {
+        start(2, false);
+        cluster.must(1, "PUT", "/v1/fs/d?type=directory", "");
+        Set<String> hashes = Set.of(writeOne(""), writeOne("/d"));
+        files.delete("/d", Optional.empty());
+        // No repair runs once the first chunk is on its way.
+        CompletableFuture<Void> cut = new CompletableFuture<>();
+        link.error = head -> {
+            if (hashes.stream().anyMatch(head::contains)) {
+                cut.join();
+            }
+            return "";
+        };
+        moveTo(behind(link, s3));
+        try (Stream<Path> all = Files.walk(cluster.directory(2).resolve("content"))) {
+            for (Path file : all.filter(Files::isRegularFile).toList()) {
+                Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 1_000));
+            }
+        } finally {
+            cut.complete(null);
+        }
+
+        awaitMoved();
+
+        assertThat(cluster.chunks(2)).isEmpty();
+        files.requireReadable(() -> 2);
+    }
+
+    @Test
+    void aFileThatCannotBeDeleted_isAnAlarm_andTheNextNodeGetsItsTurn() throws Exception {
+        start(2, false);
+        writeOne("");
+        String garbage = new Chunk(new byte[Chunk.HASH_BYTES], 1, 1).name();
+        // Not even root can delete a directory that has an entry.
+        Path entry = Files.createDirectories(cluster.directory(1).resolve("content/00/" + garbage + "/entry"));
+
+        moveTo(s3.location());
+
+        soon().until(() -> cluster.chunks(2).isEmpty());
+        soon().untilAsserted(() -> assertThat(cluster.alarms(1))
+                .containsPattern("1 chunks on this node can't be deleted[^\"]*DirectoryNotEmpty[^\"]*" + garbage));
+        Files.delete(entry);
+        awaitMoved();
+    }
+
+    @Test
+    void aDiskThatIsAwayAfterTheMove_doesNotOpenItAgain() throws Exception {
+        start(2, true);
+        writeOne("");
+        moveTo(s3.location());
+        awaitMoved();
+        cluster.stop(2);
+        new FaultyDisk(cluster.disks(2).get(0)).unmount();
+
+        cluster.start(2);
+
+        awaitMoved();
     }
 
     @Test

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,6 +33,7 @@ final class Mover {
     private final AtomicReference<Left> left = new AtomicReference<>(Left.UNKNOWN);
     private final CopyRate rate = new CopyRate();
     private volatile long damaged;
+    private volatile String undeletedAlarm = "";
     private volatile long stranded;
     private volatile List<Left> othersLeft = List.of();
     private long nextNanos = System.nanoTime();
@@ -68,7 +70,9 @@ final class Mover {
     }
 
     List<String> alarms() {
-        if (damaged > 0) {
+        if (!undeletedAlarm.isEmpty() && left().chunks() > 0) {
+            return List.of(undeletedAlarm);
+        } else if (damaged > 0) {
             return List.of(damaged
                     + " chunks on this node are damaged and not in the bucket; they stay in the directory content");
         } else if (left().chunks() > 0) {
@@ -118,32 +122,50 @@ final class Mover {
         for (int firstByte = 0; firstByte < 256; firstByte++) {
             chunks.disks().list(firstByte).forEach(chunk -> all.accept(chunk.length()));
         }
-        boolean isUnknown = all.getCount() == 0 && !chunks.disks().listsAll();
+        // After the move, a disk that is away has nothing that the bucket lacks.
+        boolean isUnknown = all.getCount() == 0
+                && chunks.placement().kind() == Placement.Kind.MOVING
+                && !chunks.disks().listsAll();
         chunks.diskHasChunks(all.getCount() > 0 || isUnknown);
         left.set(isUnknown ? new Left(-1, 0, true) : new Left(all.getCount(), all.getSum(), stuck));
     }
 
     private void moveAll() throws IOException {
         AtomicLong unsound = new AtomicLong();
+        AtomicLong undeleted = new AtomicLong();
+        AtomicReference<String> lastError = new AtomicReference<>();
         boolean stuck = true;
         try (Transfers moves = Transfers.ofChunks()) {
             SharedStore bucket = chunks.requireBucket();
             bucket.check();
             for (int firstByte = 0; firstByte < 256; firstByte++) {
                 for (Chunk chunk : chunks.disks().list(firstByte)) {
-                    moves.start(() -> unsound.addAndGet(move(chunk, bucket) ? 0 : 1));
+                    moves.start(() -> {
+                        if (!secure(holdings.withRecordedLength(chunk), bucket)) {
+                            unsound.incrementAndGet();
+                            return;
+                        }
+                        delete(chunk).ifPresent(error -> {
+                            undeleted.incrementAndGet();
+                            lastError.set(error);
+                        });
+                    });
                 }
             }
             moves.finish();
             damaged = unsound.get();
-            stuck = damaged > 0;
+            undeletedAlarm = undeleted.get() == 0
+                    ? ""
+                    : undeleted + " chunks on this node can't be deleted, so the move stays open: " + lastError;
+            stuck = damaged > 0 || undeleted.get() > 0;
         } finally {
             nextNanos = System.nanoTime() + (stuck ? pauseNanos : 0);
             count(stuck);
         }
     }
 
-    private boolean move(Chunk chunk, SharedStore bucket) throws IOException {
+    /** Returns whether the file may go: it is garbage, or the bucket has the chunk now. */
+    private boolean secure(Chunk chunk, SharedStore bucket) throws IOException {
         if (!holdings.isGarbageOnDisk(chunk)) {
             byte[] bytes = soundBytes(chunk);
             if (!bucket.isSound(chunk, bytes)) {
@@ -157,11 +179,18 @@ final class Mover {
                 }
             }
         }
-        chunks.disks().delete(chunk);
-        rate.add(chunk.length());
-        left.updateAndGet(before ->
-                new Left(Math.max(1, before.chunks() - 1), Math.max(1, before.bytes() - chunk.length()), false));
         return true;
+    }
+
+    /** Returns why the file stays. */
+    private Optional<String> delete(Chunk chunk) {
+        Optional<String> error = chunks.disks().tryDelete(chunk);
+        if (error.isEmpty()) {
+            rate.add(chunk.length());
+            left.updateAndGet(before ->
+                    new Left(Math.max(1, before.chunks() - 1), Math.max(1, before.bytes() - chunk.length()), false));
+        }
+        return error;
     }
 
     private byte @Nullable [] soundBytes(Chunk chunk) throws IOException {

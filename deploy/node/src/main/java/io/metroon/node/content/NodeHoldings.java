@@ -175,6 +175,11 @@ final class NodeHoldings implements ContentStore.Holdings {
         return lacking.get();
     }
 
+    /** A listing takes the length from the size of a file, which may be cut. This corrects it, if the namespace knows it. */
+    Chunk withRecordedLength(Chunk listed) {
+        return new ChunkSpace(namespace.state().view()).recorded(listed).orElse(listed);
+    }
+
     /** As {@link #isGarbage}, for a file on this node's disk, wherever new chunks go. */
     boolean isGarbageOnDisk(Chunk chunk) {
         return namespace.isGarbage(chunk) && retention(false).mayDelete(chunk, namespace.knows(chunk));

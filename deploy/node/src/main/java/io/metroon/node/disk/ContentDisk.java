@@ -314,7 +314,15 @@ final class ContentDisk implements ChunkDirectory.Disk {
     }
 
     boolean delete(Chunk chunk) {
-        return callOr(false, chunks -> {
+        try {
+            return deleteOrFail(chunk);
+        } catch (ContentStoreException e) {
+            return false;
+        }
+    }
+
+    boolean deleteOrFail(Chunk chunk) throws ContentStoreException {
+        return call(chunks -> {
             boolean deleted = chunks.delete(chunk);
             if (deleted) {
                 remeasure();

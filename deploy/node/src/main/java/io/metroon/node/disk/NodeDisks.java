@@ -389,6 +389,23 @@ public final class NodeDisks implements AutoCloseable {
         return deleted;
     }
 
+    /** Deletes a chunk from all disks that count, and returns the error of one that keeps its file. */
+    public Optional<String> tryDelete(Chunk chunk) {
+        Optional<String> error = Optional.empty();
+        for (ContentDisk disk : order(chunk)) {
+            try {
+                boolean unused = disk.counts() && disk.deleteOrFail(chunk);
+            } catch (ContentStoreException e) {
+                // The message of some errors is only the name of the file.
+                error = Optional.of(
+                        e.getCause() == null
+                                ? String.valueOf(e.getMessage())
+                                : e.getCause().toString());
+            }
+        }
+        return error;
+    }
+
     /** The chunks of the disks that count, as {@link ChunkDirectory#list}. A folder that can't be read has none. */
     public List<Chunk> list(int firstByte) {
         return disks.stream()

@@ -114,7 +114,14 @@ public record ChunkSpace(View view) {
         return view.scan(Table.CHUNK.keyOf(), 0).stream().map(Extents::heldChunk);
     }
 
-    /** Their length, less what it was when {@code Feature.DEAD_CHUNKS} began. */
+    /** The chunk with the same name and its true length, if it is in use or waits. */
+    public Optional<Chunk> recorded(Chunk named) {
+        return Optional.ofNullable(view.get(new ExtentKey.References(named)))
+                .map(value -> Extents.heldChunk(new Row(named.key(), value)))
+                .or(() -> DeadChunks.find(view, named).map(DeadChunks.Waiting::chunk));
+    }
+
+    /** The length of the chunks in use, less what it was when {@code Feature.DEAD_CHUNKS} began. */
     public long heldGrowth() {
         return view.number(new ExtentKey.HeldGrowth());
     }

@@ -12,6 +12,7 @@ import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -74,6 +75,12 @@ public final class DeadChunks {
     /** The chunks that wait, oldest first. */
     public static Stream<Waiting> waiting(View view) {
         return view.scan(new ExtentKey.Waiting(0, FIRST), 1).stream().map(DeadChunks::decode);
+    }
+
+    /** The record of the chunk with this name, if it waits. */
+    static Optional<Waiting> find(View view, Chunk chunk) {
+        RowKey waiting = new ExtentKey.Waiting(view.number(new ExtentKey.Dead(chunk)), chunk.key());
+        return Optional.ofNullable(view.get(waiting)).map(value -> decode(new Row(waiting.bytes(), value)));
     }
 
     private static Waiting decode(Row row) {
