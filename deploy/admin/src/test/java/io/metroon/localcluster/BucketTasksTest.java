@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -104,6 +105,25 @@ class BucketTasksTest {
     private JsonNode sweepAround(String hash) {
         return cluster.must(1, "POST", "/v1/space/sweep", "{\"part\":" + HexFormat.fromHexDigits(hash, 0, 2) + "}")
                 .json();
+    }
+
+    @Test
+    void aWriteInFlight_outlastsAChangeOfParameters() throws Exception {
+        startInBucket(1);
+        byte[] bytes = AcknowledgedFiles.bytes(0, AcknowledgedFiles.BYTES);
+        String hash = AcknowledgedFiles.hash(bytes);
+        AtomicBoolean changed = new AtomicBoolean();
+        link.error = head -> {
+            if (head.startsWith("PUT") && head.contains(hash) && !changed.getAndSet(true)) {
+                moveTo(behind(link, s3) + "&connections=8");
+            }
+            return "";
+        };
+
+        assertThat(cluster.call(1, "PUT", "/v1/content/f", bytes)).matches(Answer::ok);
+
+        assertThat(changed).isTrue();
+        assertThat(cluster.must(1, "GET", "/v1/content/f", "").body()).isEqualTo(bytes);
     }
 
     @Test

@@ -98,6 +98,11 @@ public interface SharedStore extends ContentStore {
         return Map.of();
     }
 
+    /** Whether no read or write of a chunk runs or waits, so that {@link #close} would fail none. Never blocks. */
+    default boolean isIdle() {
+        return true;
+    }
+
     /** Requests sent so far, with repetitions. Never blocks. */
     long requests();
 

@@ -133,10 +133,16 @@ final class KeyDuties {
         try {
             if (chunks.follow().isInBucket()) {
                 // Earlier backups find these chunks only through the bucket's file of keys.
-                chunks.requireBucket().encryptPlain(publish(), holdings, bytes -> {
+                SharedStore bucket = chunks.requireBucket();
+                bucket.encryptPlain(publish(), holdings, bytes -> {
                     bucketAlarm = "the plain chunks of the bucket are being encrypted: "
                             + encryptedBytes.addAndGet(bytes) + " bytes so far";
                 });
+                // The former client stays open for a while, and may have searched another endpoint.
+                if (!bucket.equals(chunks.requireBucket())) {
+                    throw new ContentStoreException(
+                            ContentStoreException.Kind.UNAVAILABLE, "its parameters changed during the search");
+                }
             }
             searched = true;
         } catch (ContentStoreException e) {

@@ -22,6 +22,7 @@ import io.metroon.node.disk.DiskRoom;
 import io.metroon.node.disk.NodeDisks;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -47,6 +48,9 @@ final class NodeChunks implements ContentStore {
     /** How long the first writes wait to learn whether the cluster takes up the bucket of this node's settings. */
     private static final long ADOPTION_SECONDS = 5;
 
+    /** A thread that has just got a bucket's former client may still begin a transfer with it. */
+    private static final long RETIRED_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
+
     private final NodeConfig config;
     private final OwnReplica replica;
     private final Namespace namespace;
@@ -59,6 +63,9 @@ final class NodeChunks implements ContentStore {
     private final ContentStore plain;
     /** One thread, so that the chunks that are stored again take the heap of one. */
     private final ExecutorService confirmations = Executors.newSingleThreadExecutor(Transfers.threads("confirm"));
+
+    /** The clients with former parameters, until their transfers have ended. Guarded by this. */
+    private final List<Retired> retired = new ArrayList<>();
 
     private final CountDownLatch adoptionTried = new CountDownLatch(1);
     private volatile Opened opened;
@@ -79,6 +86,8 @@ final class NodeChunks implements ContentStore {
             return new ContentStoreException(Kind.UNAVAILABLE, failure);
         }
     }
+
+    private record Retired(SharedStore bucket, long sinceNanos) {}
 
     /**
      * Opens the stores.
@@ -162,10 +171,20 @@ final class NodeChunks implements ContentStore {
             }
             opened = open(next, sameBucket ? old.bucket : null, old.switches + (switched ? 1 : 0));
             if (!sameBucket && old.bucket != null) {
-                old.bucket.close();
+                retired.add(new Retired(old.bucket, System.nanoTime()));
             }
         }
         return next;
+    }
+
+    /** Closes the former clients that have finished their transfers. */
+    synchronized void closeRetired() {
+        for (Retired former : List.copyOf(retired)) {
+            if (System.nanoTime() - former.sinceNanos >= RETIRED_NANOS_MIN && former.bucket.isIdle()) {
+                former.bucket.close();
+                retired.remove(former);
+            }
+        }
     }
 
     private Opened open(Placement placement, @Nullable SharedStore open, long switches) {
@@ -413,6 +432,7 @@ final class NodeChunks implements ContentStore {
         confirmations.shutdown();
         keys.close();
         bucket().ifPresent(ContentStore::close);
+        retired.forEach(former -> former.bucket.close());
         Optional.ofNullable(cache).ifPresent(ChunkCache::close);
         if (local.external()) {
             plain.close();

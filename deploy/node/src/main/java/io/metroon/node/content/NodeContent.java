@@ -259,6 +259,7 @@ public final class NodeContent {
 
     private void count() {
         store.follow();
+        store.closeRetired();
         holdings.readRestoreMark();
         store.cache().ifPresent(ChunkCache::trim);
         count.round();

@@ -27,6 +27,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 import java.util.function.UnaryOperator;
@@ -71,6 +72,8 @@ final class S3ContentStore implements SharedStore {
 
     /** About a bucket that may still be read. */
     private final AtomicReference<String> changeAlarm = new AtomicReference<>("");
+
+    private final AtomicInteger transfers = new AtomicInteger();
 
     private volatile boolean probed;
     private volatile boolean verified;
@@ -202,6 +205,11 @@ final class S3ContentStore implements SharedStore {
     @Override
     public String location() {
         return settings.location();
+    }
+
+    @Override
+    public boolean isIdle() {
+        return transfers.get() == 0;
     }
 
     @Override
@@ -380,6 +388,7 @@ final class S3ContentStore implements SharedStore {
             Executor workers, Chunk chunk, UnaryOperator<ContentStoreException> raise, Bucket.Request<T> request) {
         CompletableFuture<T> done = new CompletableFuture<>();
         long deadlineNanos = System.nanoTime() + patience.toNanos();
+        transfers.incrementAndGet();
         try {
             workers.execute(() -> {
                 try {
@@ -388,9 +397,12 @@ final class S3ContentStore implements SharedStore {
                     done.completeExceptionally(raise.apply(e));
                 } catch (RuntimeException e) {
                     done.completeExceptionally(unavailable(chunk, "the request failed: " + e, e));
+                } finally {
+                    transfers.decrementAndGet();
                 }
             });
         } catch (RejectedExecutionException e) {
+            transfers.decrementAndGet();
             done.completeExceptionally(unavailable(chunk, "too many requests in flight, or the store is closed", e));
         }
         return done;

@@ -26,6 +26,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -374,6 +375,21 @@ class FarBucketTest {
         link.error = head -> "";
         store.check();
         assertThat(store.alarms()).isEmpty();
+    }
+
+    @Test
+    void aStore_isNotIdle_whileATransferRuns() throws IOException {
+        Chunk chunk = stored(10);
+        CompletableFuture<Boolean> idleMeanwhile = new CompletableFuture<>();
+        link.error = head -> {
+            idleMeanwhile.complete(store.isIdle());
+            return "";
+        };
+
+        Transfers.await(store.put(chunk, bytes(10)));
+
+        assertThat(idleMeanwhile).isCompletedWithValue(false);
+        Awaitility.await().until(store::isIdle);
     }
 
     @Test
