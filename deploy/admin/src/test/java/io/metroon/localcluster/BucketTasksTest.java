@@ -80,6 +80,10 @@ class BucketTasksTest {
         cluster.must(1, "POST", "/v1/space/move", "{\"to\":\"" + location + "\"}");
     }
 
+    private Answer tryMoveTo(String location) {
+        return cluster.answered(1, "POST", "/v1/space/move", "{\"to\":\"" + location + "\"}");
+    }
+
     /** What {@code space move} waits for. */
     private boolean hasMoved(int asked) {
         JsonNode space = cluster.must(asked, "GET", "/v1/space", "").json();
@@ -105,6 +109,112 @@ class BucketTasksTest {
     private JsonNode sweepAround(String hash) {
         return cluster.must(1, "POST", "/v1/space/sweep", "{\"part\":" + HexFormat.fromHexDigits(hash, 0, 2) + "}")
                 .json();
+    }
+
+    private static ObjectStore whole(BucketServer server) throws IOException {
+        return ObjectStore.open(server.location().replace("/" + BucketServer.PREFIX + "?", "?"));
+    }
+
+    /** Copies the object {@code cluster}, and the chunks with some hashes. */
+    private static void copy(BucketServer from, BucketServer to, Set<String> hashes) throws IOException {
+        try (ObjectStore source = whole(from);
+                ObjectStore target = whole(to)) {
+            source.list(BucketServer.PREFIX, (name, bytes) -> {
+                String key = BucketServer.PREFIX + '/' + name;
+                if (name.equals("cluster") || hashes.stream().anyMatch(name::contains)) {
+                    target.put(key, source.get(key, (int) bytes).orElseThrow());
+                }
+            });
+        }
+    }
+
+    /** Runs a task while the first listing of all chunks is on its way. */
+    private static void duringListing(FaultyLink proxy, Runnable task) {
+        AtomicBoolean done = new AtomicBoolean();
+        proxy.error = head -> {
+            if (head.matches("(?s)GET \\S*prefix=" + BucketServer.PREFIX + "(%2F|/)[& ].*") && !done.getAndSet(true)) {
+                task.run();
+            }
+            return "";
+        };
+    }
+
+    @Test
+    void anotherEndpoint_getsWhatWasWrittenMeanwhile_andWhatBackupsNeed() throws Exception {
+        startInBucket(1);
+        cluster.must(1, "PUT", "/v1/fs/d?type=directory", "");
+        writeOne("");
+        String deleted = writeOne("/d");
+        files.delete("/d", Optional.empty());
+        soon().until(() -> sweepAround(deleted).path("waiting").asInt() == 1);
+        try (BucketServer other = cluster.startOtherBucket();
+                FaultyLink toOther = linkTo(other)) {
+            copy(s3, other, files.hashes());
+            duringListing(toOther, () -> writeOne(""));
+
+            assertThat(tryMoveTo(behind(toOther, other))).matches(Answer::ok);
+
+            assertThat(files.hashes()).hasSize(2);
+            assertThat(other.chunkHashes(BucketServer.PREFIX))
+                    .containsAll(files.hashes())
+                    .contains(deleted);
+            files.requireReadable(() -> 1);
+        }
+    }
+
+    @Test
+    void aChunkThatStaysAtTheFormerEndpoint_failsTheMove_untilARepetitionCopiesIt() throws Exception {
+        startInBucket(2);
+        try (BucketServer other = cluster.startOtherBucket();
+                FaultyLink toOther = linkTo(other)) {
+            copy(s3, other, Set.of());
+            duringListing(toOther, () -> {
+                String hash = writeOne("");
+                link.error = head -> head.contains(hash) ? "403 AccessDenied" : "";
+            });
+
+            assertThat(tryMoveTo(behind(toOther, other)).toString())
+                    .startsWith("409")
+                    .contains("the endpoint has changed", "1 chunks of files", "AccessDenied");
+            assertThat(cluster.alarms(1)).contains("the endpoint has changed");
+            assertThat(hasMoved(2)).isFalse();
+
+            link.error = head -> "";
+            moveTo(behind(toOther, other));
+
+            awaitMoved();
+            files.requireReadable(() -> 2);
+            assertThat(cluster.alarms(1)).doesNotContain("endpoint");
+        }
+    }
+
+    @Test
+    void anEndpointThatAMemberHasInItsSettings_isNotLeftByACommand() throws Exception {
+        start(2, false);
+        moveTo(s3.location());
+        awaitMoved();
+        cluster.restart(2, settings("s3", s3.settings()));
+        awaitMoved();
+
+        assertThat(tryMoveTo(behind(link, s3)).toString()).startsWith("400").contains("node 2", "node.yaml");
+
+        cluster.restart(2, PLAIN);
+        moveTo(behind(link, s3));
+    }
+
+    @Test
+    void anEndpointInTheSettingsThatLacksChunks_isAnAlarm_untilItHasThem() throws Exception {
+        startInBucket(1);
+        writeOne("");
+        try (BucketServer other = cluster.startOtherBucket()) {
+            copy(s3, other, Set.of());
+
+            cluster.restart(1, settings("s3", other.settings()));
+
+            soon().until(() -> cluster.alarms(1), alarms -> alarms.contains("lacks 1 chunks"));
+            copy(s3, other, files.hashes());
+            soon().until(() -> cluster.alarms(1), alarms -> !alarms.contains("lacks 1 chunks"));
+        }
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HexFormat;
@@ -155,6 +156,10 @@ final class OperatedCluster implements AutoCloseable {
 
     BucketServer startBucket() throws Exception {
         return BucketServer.start(vertx, root);
+    }
+
+    BucketServer startOtherBucket() throws Exception {
+        return BucketServer.start(vertx, Files.createDirectory(root.resolve("other")));
     }
 
     // ---- processes and disks ----

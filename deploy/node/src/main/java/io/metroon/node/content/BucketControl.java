@@ -20,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ import java.util.stream.Stream;
 /** Begins the use of a bucket, runs its maintenance, and takes the operator's commands. Thread-safe. */
 final class BucketControl implements SpaceAdmin {
     private static final int COMMANDS_MAX = 64;
+    private static final String PINNED = "its node.yaml names the present endpoint, and it would go on using that";
 
     private final OwnReplica replica;
     private final NodeChunks chunks;
@@ -62,6 +64,12 @@ final class BucketControl implements SpaceAdmin {
                 throw HttpErrors.notReady("too many commands about space are waiting");
             });
     private volatile String alarm = "";
+    private volatile String parametersAlarm = "";
+
+    /** The URL from before a command of this node changed the endpoint, until the new one has all chunks. */
+    private volatile String former = "";
+
+    private volatile String formerAlarm = "";
     private long nextRoundNanos = System.nanoTime();
     private long nextUpdateNanos = System.nanoTime();
 
@@ -128,6 +136,7 @@ final class BucketControl implements SpaceAdmin {
     void adopt() throws IOException {
         Placement now = chunks.follow();
         if (!log.has(Feature.DEAD_CHUNKS) || now.location().equals(now.logged())) {
+            parametersAlarm = "";
             return;
         }
         if (now.logged().isEmpty()) {
@@ -168,7 +177,14 @@ final class BucketControl implements SpaceAdmin {
         if (log.has(Feature.AGREED_RETENTION) && replica.leads() && System.nanoTime() - nextUpdateNanos >= 0) {
             nextUpdateNanos = System.nanoTime() + sweepNanos;
             if (peers.agreeOn(location)) {
-                requireUsableByAll(location);
+                try {
+                    requireUsableByAll(location);
+                } catch (IOException e) {
+                    parametersAlarm =
+                            "this node uses the bucket's parameters of node.yaml, but the log can't take them up: "
+                                    + e.getMessage();
+                    throw Transfers.failure(e);
+                }
                 log.apply(new ContentChange.UseBucket(replica.cluster(), location, true));
             }
         }
@@ -192,6 +208,11 @@ final class BucketControl implements SpaceAdmin {
             }
             case AGREE_ON_S3_SECRET -> secrets.requireSame(location);
             case TRY -> requireUsable(location);
+            case LEAVE_ENDPOINT -> {
+                if (pinsEndpointOf(location)) {
+                    throw new IOException(PINNED);
+                }
+            }
             case FOLLOW -> {
                 if (!replica.catchUp()) {
                     throw new ContentStoreException(
@@ -227,7 +248,7 @@ final class BucketControl implements SpaceAdmin {
         peers.require(Step.TRY, location);
         String logged = chunks.placement().logged();
         // Another endpoint may have a part of a copy.
-        if (!logged.isEmpty() && !endpoint(logged).equals(endpoint(location))) {
+        if (changesEndpoint(logged, location)) {
             if (mover.isMoving()) {
                 throw new IOException("the endpoint can't change while chunks move");
             }
@@ -250,6 +271,26 @@ final class BucketControl implements SpaceAdmin {
         }
     }
 
+    private boolean pinsEndpointOf(String location) {
+        return Placement.isSamePlace(chunks.configured(), location) && !changesEndpoint(chunks.configured(), location);
+    }
+
+    /** A member whose settings name the endpoint would go on writing there. */
+    private void requireFreeToLeave(String logged) throws IOException {
+        List<String> pinned = new ArrayList<>(peers.refusals(Step.LEAVE_ENDPOINT, logged));
+        if (pinsEndpointOf(logged)) {
+            pinned.add(0, "node " + replica.node() + ": " + PINNED);
+        }
+        if (!pinned.isEmpty()) {
+            throw new IOException(
+                    String.join("; ", pinned) + ". Remove content.store and content.settings there first");
+        }
+    }
+
+    private static boolean changesEndpoint(String from, String to) {
+        return !from.isEmpty() && !endpoint(from).equals(endpoint(to));
+    }
+
     private static List<String> endpoint(String location) {
         return Stream.of(location.split("[?&]", -1))
                 .filter(parameter -> parameter.startsWith("endpoint="))
@@ -268,26 +309,60 @@ final class BucketControl implements SpaceAdmin {
             if (locked.isGuarded()) {
                 if (isLogged(location)) {
                     // The caller only waits.
+                    copyFromFormerEndpoint();
                     return null;
                 }
                 throw locked.refusal("a move hands their content to whoever controls that bucket");
             }
 
-            boolean replaces = !chunks.placement().logged().isEmpty();
+            String logged = chunks.placement().logged();
+            boolean leaves = changesEndpoint(logged, location) && Placement.isSamePlace(logged, location);
             try {
+                if (leaves) {
+                    requireFreeToLeave(logged);
+                }
                 requireUsableByAll(location);
             } catch (IOException e) {
                 throw HttpErrors.invalid("nothing was moved: " + e.getMessage());
             }
-            log.apply(new ContentChange.UseBucket(replica.cluster(), location, replaces));
+            if (leaves) {
+                // Before the entry, which may take effect although it times out.
+                former = logged;
+            }
+            log.apply(new ContentChange.UseBucket(replica.cluster(), location, !logged.isEmpty()));
             chunks.follow();
             try {
                 peers.require(Step.FOLLOW, "");
             } catch (ContentStoreException late) {
                 // It follows when it has applied the entry.
             }
+            copyFromFormerEndpoint();
             return null;
         });
+    }
+
+    /** Files were written during the listing that allowed the change, and that listing leaves out dead chunks. */
+    private void copyFromFormerEndpoint() {
+        if (hasFormerEndpoint()) {
+            try (SharedStore old = SharedStore.open(former, "", true, chunks.keys())) {
+                FormerEndpoint.copyAll(old, chunks.requireBucket(), holdings);
+            } catch (IOException e) {
+                formerAlarm = "the endpoint has changed, but " + e.getMessage()
+                        + ". Keep the former store, and repeat \"metroon space move\" at node " + replica.node();
+                throw HttpErrors.busy(formerAlarm);
+            }
+        }
+        former = "";
+        formerAlarm = "";
+    }
+
+    private boolean hasFormerEndpoint() {
+        return changesEndpoint(former, chunks.placement().logged());
+    }
+
+    /** Unknown while chunks may be only at a former endpoint, so that a command at another node doesn't report the end. */
+    BucketPeers.Left left() {
+        return hasFormerEndpoint() ? new BucketPeers.Left(-1, 0, true) : mover.left();
     }
 
     @Override
@@ -385,7 +460,7 @@ final class BucketControl implements SpaceAdmin {
             return counted.get();
         }
         return counted.get().thenCombine(peers.left(), (status, all) -> {
-            all.put(replica.node(), mover.left());
+            all.put(replica.node(), left());
             // Empty disks are not the end yet.
             boolean encrypting =
                     status.encryption() != null && status.encryption().plainChunks();
@@ -400,7 +475,9 @@ final class BucketControl implements SpaceAdmin {
 
     List<String> alarms() {
         Placement now = chunks.placement();
-        return Stream.concat(Stream.of(now.isOnDisks() ? alarm : now.disagreement()), mover.alarms().stream())
+        return Stream.concat(
+                        Stream.of(now.isOnDisks() ? alarm : now.disagreement(), parametersAlarm, formerAlarm),
+                        mover.alarms().stream())
                 .filter(sentence -> !sentence.isEmpty())
                 .toList();
     }

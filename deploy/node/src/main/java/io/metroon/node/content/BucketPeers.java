@@ -46,6 +46,8 @@ final class BucketPeers {
         AGREE_ON_S3_SECRET,
         /** Checks that it can use a location. */
         TRY,
+        /** Succeeds unless its settings keep it at the endpoint of this location. An earlier release doesn't know it. */
+        LEAVE_ENDPOINT,
         /** Uses the bucket that the log names. */
         FOLLOW,
         /** Ends the protection of chunks after a restore. */

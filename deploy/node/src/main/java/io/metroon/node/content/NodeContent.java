@@ -155,7 +155,7 @@ public final class NodeContent {
                 disks.facade(),
                 survey.facade(guard),
                 exams.facade(guard),
-                BucketPeers.facade(guard, mover::left, bucket::take));
+                BucketPeers.facade(guard, bucket::left, bucket::take));
         namespace.listen(backlog);
     }
 

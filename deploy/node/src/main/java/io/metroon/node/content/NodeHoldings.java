@@ -1,6 +1,8 @@
 package io.metroon.node.content;
 
 import io.metroon.content.ContentStore;
+import io.metroon.content.LackingChunks;
+import io.metroon.content.ListingSort;
 import io.metroon.content.SharedStore;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.extent.ChunkSpace;
@@ -8,9 +10,11 @@ import io.metroon.namespace.extent.DeadChunks;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.store.View;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +24,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** The chunks that the namespace uses, and which of the others this node may delete. Gathers the facts for {@link ChunkRetention}. Thread-safe. */
 final class NodeHoldings implements ContentStore.Holdings {
@@ -173,6 +178,26 @@ final class NodeHoldings implements ContentStore.Holdings {
                 new ChunkSpace(namespace.state().view()).held().iterator(),
                 chunk -> lacking.addAndGet(holds(chunk) ? 1 : 0));
         return lacking.get();
+    }
+
+    /** Finds what a bucket lacks of the chunks in use, and of the dead ones that a backup or the archive may need. Lists all of it. */
+    void findNeededAndLacking(SharedStore bucket, LackingChunks.Receiver lacking) throws IOException {
+        View view = namespace.state().view();
+        Stream<Chunk> waiting =
+                DeadChunks.waiting(view).filter(dead -> dead.revision() > 0).map(DeadChunks.Waiting::chunk);
+        try (ListingSort sort = new ListingSort()) {
+            for (Stream<Chunk> some : List.of(new ChunkSpace(view).held(), waiting)) {
+                for (Iterator<Chunk> all = some.iterator(); all.hasNext(); ) {
+                    Chunk chunk = all.next();
+                    sort.add(chunk.name(), chunk.length());
+                }
+            }
+            bucket.findLacking(
+                    sort.sorted()
+                            .map(entry -> Chunk.named(entry.name(), (int) entry.bytes()))
+                            .iterator(),
+                    lacking);
+        }
     }
 
     /** A listing takes the length from the size of a file, which may be cut. This corrects it, if the namespace knows it. */
