@@ -96,7 +96,9 @@ final class SegmentScan {
 
     /** The highest slot that earlier segments may have, if the head can be read. */
     OptionalLong headSlot() {
-        return !items.isEmpty() && items.get(0) instanceof Found head && head.header().kind() == RecordKind.SEGMENT
+        return !items.isEmpty()
+                        && items.get(0) instanceof Found head
+                        && head.header().kind() == RecordKind.SEGMENT
                 ? OptionalLong.of(head.header().slot())
                 : OptionalLong.empty();
     }
