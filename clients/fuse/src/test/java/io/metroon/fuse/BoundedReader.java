@@ -24,10 +24,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * A step of {@link ModelRun}: a mount with {@code --read bounded} reads a tree that another client changes, while its feed hangs and loses
- * events. Each result must have been right at some time within the bound. Opens for writing and reads after a lock must be right now.
+ * events. Each step of a walk must have been right at some time within the bound. Opens for writing and reads after a lock must be right now.
  */
 final class BoundedReader {
     static final String RULE = "a bounded read is no older than its bound";
@@ -158,15 +159,19 @@ final class BoundedReader {
     }
 
     private void requireRecent(String path, String result) {
-        // A walk takes several steps, so it may pass the symlink of one moment and reach the file of another.
-        List<String> ways = path.startsWith("current/")
-                ? recent("current").stream()
-                        .map(target -> path.replace("current", target))
-                        .toList()
-                : DIRECTORIES.contains(path) ? recent(path) : List.of(path);
         assertThat(result)
                 .as(path)
-                .isIn(ways.stream().flatMap(way -> recent(way).stream()).toList());
+                .isIn(ways(path).flatMap(way -> recent(way).stream()).toList());
+    }
+
+    /** A walk takes several steps, so it may pass the symlink of one moment, the directory of another, and reach the file of a third. */
+    private Stream<String> ways(String path) {
+        String first = path.split("/", -1)[0];
+        String below = path.substring(first.length());
+        if (first.equals("current")) {
+            return recent(first).stream().flatMap(target -> ways(target + below));
+        }
+        return DIRECTORIES.contains(first) ? recent(first).stream().map(inode -> inode + below) : Stream.of(path);
     }
 
     private List<String> recent(String path) {
@@ -177,7 +182,6 @@ final class BoundedReader {
     }
 
     private void record() {
-        FILES.subList(0, 4).forEach(file -> record(file, content(file)));
         record("shared", rest.stat(stored("shared")).mode() == 0600 ? "EACCES" : content("shared"));
         record(
                 "current",
@@ -185,10 +189,9 @@ final class BoundedReader {
                         .entry()
                         .target()));
         for (String directory : DIRECTORIES) {
-            // A program opens the directory that has the name at one moment, and lists it at another, wherever it is
-            // then.
             String inode = "inode " + rest.stat(stored(directory)).inode();
             record(directory, inode);
+            List.of("/f", "/g").forEach(file -> record(inode + file, content(directory + file)));
             record(
                     inode,
                     rest.list(stored(directory), Listing.FIRST).entries().stream()
