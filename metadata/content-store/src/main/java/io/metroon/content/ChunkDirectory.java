@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores chunks as files {@code ab/NAME} in a directory, where {@code ab} is the start of the name. A file with its
@@ -34,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * synced. Temporary files left by a crash are deleted at the next start.
  *
  * <p>A damaged file stays, since its other blocks may be the last copy. An empty file {@code damaged/NAME} records the damage until a read
- * of the whole chunk succeeds. Thread-safe. Every method blocks on the disk.
+ * of the whole chunk succeeds. Thread-safe. Every method but {@link #readFromMemory} blocks on the disk.
  */
 public final class ChunkDirectory {
     private static final String UNFINISHED = "unfinished";
@@ -289,59 +290,58 @@ public final class ChunkDirectory {
      * @throws ContentStoreException as {@link #readWhole}
      */
     public byte[] read(Chunk chunk, int offset, int length) throws IOException {
-        boolean isSmall = length <= ChunkFormat.BLOCK_BYTES && length <= chunk.length() / 16;
-        FileChannel channel = isSmall ? OpenChunks.OF_PROCESS.take(root, chunk) : null;
-        if (channel != null) {
-            try {
-                return read(chunk, offset, length, channel, true);
-            } catch (IOException maybeReplaced) {
-                // Only the file that has the name now can be called damaged.
-            }
+        byte[] bytes = readFromMemory(chunk, offset, length);
+        if (bytes != null) {
+            return bytes;
         }
-        try {
-            return read(chunk, offset, length, openOfItsLength(chunk), isSmall);
+        try (FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ)) {
+            if (channel.size() != ChunkFormat.fileBytes(chunk.length())) {
+                throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file has the wrong length");
+            }
+            bytes = read(chunk, offset, length, channel);
+            if (isSmall(chunk, length)) {
+                MappedChunks.OF_PROCESS.add(root, chunk, channel);
+            }
+            return bytes;
         } catch (IOException e) {
             throw unreadable(chunk, e);
         }
     }
 
-    private FileChannel openOfItsLength(Chunk chunk) throws IOException {
-        FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ);
+    /** As {@link #read}, without waiting for the disk. Null unless the read is small, follows another in its chunk, and finds sound blocks. */
+    public byte @Nullable [] readFromMemory(Chunk chunk, int offset, int length) {
         try {
-            if (channel.size() != ChunkFormat.fileBytes(chunk.length())) {
-                throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file has the wrong length");
-            }
-            return channel;
-        } catch (IOException e) {
-            OpenChunks.close(channel);
-            throw e;
+            return isSmall(chunk, length)
+                            && MappedChunks.OF_PROCESS.copy(
+                                    root,
+                                    chunk,
+                                    ChunkFormat.span(chunk, offset, length),
+                                    BUFFER.get().clear())
+                    ? ChunkFormat.decode(chunk, offset, length, BUFFER.get())
+                    : null;
+        } catch (ContentStoreException maybeReplaced) {
+            // Only the file that has the name now can be called damaged.
+            return null;
         }
     }
 
-    /** Closes the file, unless the read succeeds and the file is to be kept. */
-    private byte[] read(Chunk chunk, int offset, int length, FileChannel channel, boolean keeps) throws IOException {
-        boolean kept = false;
-        try {
-            byte[] bytes = new byte[length];
-            for (int from = offset; from < offset + length; ) {
-                int count = Math.min(offset + length - from, BUFFERED_BYTES - from % ChunkFormat.BLOCK_BYTES);
-                ChunkFormat.Span span = ChunkFormat.span(chunk, from, count);
-                ByteBuffer blocks = BUFFER.get().clear().limit(span.bytes());
-                if (read(channel, span.position(), blocks).hasRemaining()) {
-                    throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file was cut");
-                }
-                ChunkFormat.decode(chunk, from, count, blocks, bytes, from - offset);
-                from += count;
+    private static boolean isSmall(Chunk chunk, int length) {
+        return length > 0 && length <= ChunkFormat.BLOCK_BYTES && length <= chunk.length() / 16;
+    }
+
+    private static byte[] read(Chunk chunk, int offset, int length, FileChannel channel) throws IOException {
+        byte[] bytes = new byte[length];
+        for (int from = offset; from < offset + length; ) {
+            int count = Math.min(offset + length - from, BUFFERED_BYTES - from % ChunkFormat.BLOCK_BYTES);
+            ChunkFormat.Span span = ChunkFormat.span(chunk, from, count);
+            ByteBuffer blocks = BUFFER.get().clear().limit(span.bytes());
+            if (read(channel, span.position(), blocks).hasRemaining()) {
+                throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file was cut");
             }
-            kept = keeps;
-            return bytes;
-        } finally {
-            if (kept) {
-                OpenChunks.OF_PROCESS.offer(root, chunk, channel);
-            } else {
-                OpenChunks.close(channel);
-            }
+            ChunkFormat.decode(chunk, from, count, blocks, bytes, from - offset);
+            from += count;
         }
+        return bytes;
     }
 
     private ContentStoreException unreadable(Chunk chunk, IOException failure) {
@@ -394,7 +394,7 @@ public final class ChunkDirectory {
 
     /** Deletes a chunk, if it exists. Not synced: a chunk that reappears after a crash is swept again. */
     public boolean delete(Chunk chunk) throws IOException {
-        OpenChunks.close(OpenChunks.OF_PROCESS.take(root, chunk));
+        MappedChunks.OF_PROCESS.remove(root, chunk);
         boolean deleted = Files.deleteIfExists(path(chunk));
         unmark(chunk);
         return deleted;

@@ -1,6 +1,7 @@
 package io.metroon.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import com.sun.management.ThreadMXBean;
@@ -8,16 +9,23 @@ import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -132,7 +140,7 @@ class ChunkDirectoryTest {
     }
 
     @Test
-    void aFileThatStaysOpen_hidesNeitherDamage_norItsRepair_norItsDelete() throws IOException {
+    void aFileThatStaysMapped_hidesNeitherDamage_norItsRepair_norItsDelete() throws IOException {
         Chunk chunk = written(3 * BLOCK);
         byte[] page = Arrays.copyOfRange(bytes(3 * BLOCK), BLOCK, BLOCK + 4096);
         assertThat(directory.read(chunk, BLOCK, 4096)).isEqualTo(page);
@@ -152,27 +160,74 @@ class ChunkDirectoryTest {
     }
 
     @Test
-    void openFiles_areBounded_andClosedInTime() throws IOException {
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the mappings from /proc")
+    void mappedFiles_areBounded_andUnmappedInTime() throws IOException {
         Chunk first = written(1);
         Chunk second = written(2);
         List<Runnable> timers = new ArrayList<>();
-        OpenChunks open = new OpenChunks(1, timers::add);
+        MappedChunks mapped = new MappedChunks(1, timers::add);
+        ByteBuffer block = ByteBuffer.allocate(BLOCK);
         for (int round = 0; round < 2; round++) {
             try (FileChannel kept = FileChannel.open(file(first));
                     FileChannel surplus = FileChannel.open(file(second))) {
-                open.offer(temporary, first, kept);
-                open.offer(temporary, second, surplus);
-                assertThat(surplus.isOpen()).isFalse();
-                assertThat(open.take(temporary.resolve("other"), first)).isNull();
-                assertThat(open.take(temporary, first)).isSameAs(kept);
-                open.offer(temporary, first, kept);
-
-                assertThat(timers).hasSize(1);
-                timers.remove(0).run();
-                assertThat(kept.isOpen()).isFalse();
-                assertThat(open.take(temporary, first)).isNull();
+                mapped.add(temporary, first, kept);
+                mapped.add(temporary, second, surplus);
             }
+            assertThat(mappings()).contains(first.name()).doesNotContain(second.name());
+            assertThat(mapped.copy(temporary.resolve("other"), first, ChunkFormat.span(first, 0, 1), block))
+                    .isFalse();
+            assertThat(mapped.copy(temporary, first, ChunkFormat.span(first, 0, 1), block))
+                    .isTrue();
+            assertThat(ChunkFormat.decode(first, 0, 1, block)).isEqualTo(bytes(1));
+
+            assertThat(timers).hasSize(1);
+            timers.remove(0).run();
+            assertThat(mappings()).doesNotContain(first.name());
+            assertThat(mapped.copy(temporary, first, ChunkFormat.span(first, 0, 1), block))
+                    .isFalse();
         }
+    }
+
+    private static String mappings() throws IOException {
+        return Files.readString(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1);
+    }
+
+    /** The pages behind the end of a file that was cut are not in memory, and touching one would be a SIGBUS. */
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "relies on what mincore(2) tells of them")
+    void aBlockThatIsNotInMemory_isNotTouched() throws IOException {
+        Chunk chunk = written(3 * BLOCK);
+        MappedChunks mapped = new MappedChunks(1, task -> {});
+        ByteBuffer block = ByteBuffer.allocate(2 * BLOCK);
+        try (FileChannel file = FileChannel.open(file(chunk), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            mapped.add(temporary, chunk, file);
+            file.truncate(2 * BLOCK);
+        }
+
+        assertThat(mapped.copy(temporary, chunk, ChunkFormat.span(chunk, 0, 1), block))
+                .isTrue();
+        assertThat(mapped.copy(temporary, chunk, ChunkFormat.span(chunk, 2 * BLOCK, 1), block))
+                .isFalse();
+        mapped.remove(temporary, chunk);
+    }
+
+    @Test
+    void readsBesideUnmapping_getTheRightBytes() throws Exception {
+        Chunk chunk = written(3 * BLOCK);
+        byte[] page = Arrays.copyOfRange(bytes(3 * BLOCK), BLOCK - 100, BLOCK + 4000);
+        CompletableFuture<Void> reads = CompletableFuture.runAsync(() -> {
+            for (int i = 0; i < 2_000; i++) {
+                assertThatCode(() -> assertThat(directory.read(chunk, BLOCK - 100, page.length))
+                                .isEqualTo(page))
+                        .doesNotThrowAnyException();
+            }
+        });
+        Path root = temporary.resolve("content");
+        while (!reads.isDone()) {
+            MappedChunks.OF_PROCESS.remove(root, chunk);
+            LockSupport.parkNanos(10_000);
+        }
+        reads.get();
     }
 
     @Test

@@ -151,7 +151,10 @@ final class EmbeddedContentStore implements ContentStore {
 
     /** Reads from this node's disk alone. */
     Future<byte[]> readHere(Chunk chunk, int offset, int length) {
-        return clientThreads.executeBlocking(() -> disk.read(chunk, offset, length), false);
+        byte[] inMemory = disks.readFromMemory(chunk, offset, length);
+        return inMemory != null
+                ? Future.succeededFuture(inMemory)
+                : clientThreads.executeBlocking(() -> disk.read(chunk, offset, length), false);
     }
 
     @Override

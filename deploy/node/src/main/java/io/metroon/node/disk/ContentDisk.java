@@ -291,6 +291,12 @@ final class ContentDisk implements ChunkDirectory.Disk {
         return counts() && mounted != null && mounted.isKnownDamaged(chunk);
     }
 
+    /** As {@link ChunkDirectory#readFromMemory}. */
+    byte @Nullable [] readFromMemory(Chunk chunk, int offset, int length) {
+        ChunkDirectory mounted = directory;
+        return mounted == null || !counts() ? null : mounted.readFromMemory(chunk, offset, length);
+    }
+
     void write(Chunk chunk, ChunkBytes bytes, DiskRoom.Purpose purpose) throws ContentStoreException {
         call(chunks -> {
             // Counted first: a drain ends only if it has seen no write.

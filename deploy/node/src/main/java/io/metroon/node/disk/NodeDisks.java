@@ -351,6 +351,17 @@ public final class NodeDisks implements AutoCloseable {
         return read(chunk, chunks -> chunks.read(chunk, offset, length));
     }
 
+    /** As {@link ChunkDirectory#readFromMemory}. Does not block. */
+    public byte @Nullable [] readFromMemory(Chunk chunk, int offset, int length) {
+        for (ContentDisk disk : disks) {
+            byte[] bytes = disk.readFromMemory(chunk, offset, length);
+            if (bytes != null) {
+                return bytes;
+            }
+        }
+        return null;
+    }
+
     /** As {@link ChunkDirectory#readWhole}. Also a failed disk may deliver it. */
     public byte[] readWhole(Chunk chunk) throws ContentStoreException {
         return read(chunk, chunks -> chunks.readWhole(chunk));
