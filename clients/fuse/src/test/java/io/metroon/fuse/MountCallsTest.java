@@ -74,6 +74,47 @@ class MountCallsTest {
         }
     }
 
+    @Test
+    void aListing_hasTheNameThatAnotherClientMadeBeforeAnOwnChange_whileTheFeedHangs() {
+        kernel.mkdir(ROOT, "d");
+        here.catchUp();
+        here.feed.hold();
+        rest.createFile("/d/theirs");
+        kernel.mkdir(ROOT, "d/ours");
+
+        assertThat(kernel.list(ROOT, "d")).containsExactly("ours", "theirs");
+    }
+
+    @Test
+    void aListing_showsARollback_whileTheFeedHangs() {
+        MetroonPath top = rest.createDirectory("/top").path();
+        rest.createDirectory("/top/d");
+        rest.snapshots().create(top, Octets.of("s"), false);
+        rest.createFile("/top/d/later");
+        here.catchUp();
+        assertThat(kernel.list(ROOT, "top/d")).containsExactly("later");
+        here.feed.hold();
+        rest.snapshots().rollBack(top, Octets.of("s"));
+
+        assertThat(kernel.list(ROOT, "top/d")).isEmpty();
+    }
+
+    /** The two events differ only in their directories and revisions. */
+    @Test
+    void anEqualLinkInAnotherDirectory_isNotTakenForTheOwnOne() {
+        List.of("a", "b").forEach(directory -> kernel.mkdir(ROOT, directory));
+        kernel.writeFile(ROOT, "f", "text");
+        here.catchUp();
+        here.feed.hold();
+        rest.link("/f", "/a/f");
+        kernel.link(ROOT, "f", "b/f");
+        here.feed.release();
+        here.catchUp();
+
+        assertThat(kernel.stat(ROOT, "a/f").inode())
+                .isEqualTo(kernel.stat(ROOT, "f").inode());
+    }
+
     /** Each holder has closed a copy of its descriptor, as after a fork. A wait for each would take 15 s. */
     @Tag("full")
     @Test

@@ -4,6 +4,7 @@ import static io.metroon.fuse.Machine.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
@@ -116,6 +117,27 @@ class ReadCostTest {
                 here.kernel.close(file);
             });
             assertThat(page.bytes).isLessThan(500_000);
+        }
+    }
+
+    @Test
+    void aDirectoryThatThisMountHasFilled_isConfirmed_andNotListed() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.mkdir(ROOT, "d");
+            IntStream.range(0, 100).forEach(i -> here.kernel.writeFile(ROOT, "d/" + i, "text"));
+            here.kernel.rename(ROOT, "d/0", "d/moved");
+            here.kernel.remove(ROOT, "d/1", false);
+            rest.setAttributes("/m/d", Attributes.NONE.mode(0700));
+            here.catchUp();
+
+            Cost listing = cost(
+                    here,
+                    () -> assertThat(here.kernel.list(ROOT, "d"))
+                            .hasSize(99)
+                            .contains("moved")
+                            .doesNotContain("0", "1"));
+
+            assertThat(listing.bytes).isLessThan(2_000);
         }
     }
 

@@ -18,9 +18,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
@@ -54,8 +53,7 @@ public final class Cache {
 
     private final NodeTable table;
     private final RecentChanges recent = new RecentChanges();
-    /** How often each is still to come. */
-    private final Map<Echo, Integer> echoes = new LinkedHashMap<>();
+    private final Set<Echo> echoes = new LinkedHashSet<>();
 
     private ToLongFunction<Node> leases = node -> 0;
 
@@ -102,7 +100,7 @@ public final class Cache {
     public record Item(Octets name, long shownInode, EntryType type) {}
 
     /** An inode has got or lost a name by a change of this mount. */
-    private record Echo(boolean got, long inode, Octets name) {}
+    private record Echo(long revision, boolean got, long inode, Octets name) {}
 
     /**
      * A cache that knows the mounted directory.
@@ -376,9 +374,17 @@ public final class Cache {
         return new Found(node, node.stat, trusted, node.fresh);
     }
 
-    /** All names of a directory; null if they are not known, or the directory has changed since it was listed. */
+    /** All names of a directory whose version the cluster has just confirmed; null if they are not known for that version. */
     public synchronized @Nullable List<Item> items(Node directory) {
-        return directory.listedVersion == directory.stat.version() ? knownItems(directory) : null;
+        boolean isUnchanged = !directory.changedHere && directory.listedVersion == directory.stat.version();
+        return isUnchanged || isFed(directory) ? knownItems(directory) : null;
+    }
+
+    /** Whether the feed has told all changes of a directory, and a listing would bring no newer attributes of its entries. */
+    private boolean isFed(Node directory) {
+        return directory.listedVersion >= 0
+                && hasFollowedTo(Math.max(directory.listedVersion, directory.stat.version()))
+                && directory.childLinks().stream().allMatch(link -> link.node.fresh);
     }
 
     /** The same for a directory that only this mount can have changed. */
@@ -399,7 +405,7 @@ public final class Cache {
 
     /** Whether {@link #items} may know them. */
     public synchronized boolean isListed(Node directory) {
-        return directory.complete && directory.listedVersion >= 0;
+        return directory.complete && (!directory.changedHere || isFed(directory));
     }
 
     // Answers
@@ -660,6 +666,7 @@ public final class Cache {
             // Entries of earlier pages may have been evicted.
             directory.complete = seen == listing.count;
             directory.listedVersion = listing.version;
+            directory.changedHere = false;
         }
         return items;
     }
@@ -733,10 +740,10 @@ public final class Cache {
     /** Takes a new entry or a new name of one, and hands it out. */
     public synchronized Found created(Node directory, Octets name, Stat stat, Ticket ticket) {
         boolean unheardOf = !recent.hasChanged(stat.inode(), ticket.time());
-        expect(true, stat.inode(), name, ticket);
+        expect(new Echo(stat.version(), true, stat.inode(), name), ticket);
         Node linked = table.live(stat.inode());
         Link link = place(directory, name, stat, ticket, linked != null && Stats.hasOnlyGainedName(linked.stat, stat));
-        touch(directory, stat.ctime(), stat.isDirectory() ? 1 : 0, ticket);
+        touch(directory, stat, stat.isDirectory() ? 1 : 0, ticket);
         link.node.complete = stat.isDirectory() && unheardOf && link.trusted && isListable(link.node);
         link.node.listedVersion = stat.version();
         link.node.onlyOurs = true;
@@ -761,7 +768,7 @@ public final class Cache {
     public synchronized void removed(
             Node directory, Octets name, @Nullable Stat after, @Nullable Stat file, Ticket ticket) {
         Link link = directory.child(name);
-        directory.listedVersion = -1;
+        noteChange(directory, after, ticket);
         if (after == null) {
             directory.fresh = false;
         } else {
@@ -769,7 +776,7 @@ public final class Cache {
         }
         if (link != null) {
             boolean current = isCurrent(link.node, ticket);
-            lose(link, after == null ? Instant.now() : after.ctime(), ticket);
+            lose(link, after, ticket);
             if (file != null && current) {
                 // The loss of the name has outdated the ticket, and nothing else has.
                 learn(link.node, file, ticket());
@@ -778,9 +785,13 @@ public final class Cache {
         recent.note(directory.inode);
     }
 
-    private void lose(Link link, Instant time, Ticket ticket) {
+    /** {@code changed} is an entry that the same change has left, if one is known. */
+    private void lose(Link link, @Nullable Stat changed, Ticket ticket) {
         Node node = link.node;
-        expect(false, node.inode, link.name, ticket);
+        Instant time = changed == null ? Instant.now() : changed.ctime();
+        if (changed != null) {
+            expect(new Echo(changed.version(), false, node.inode, link.name), ticket);
+        }
         recent.note(node.inode);
         node.fresh &= ticket.local() && node.links.size() > 1;
         int nlink = node.stat.isDirectory() ? 0 : Math.max(0, node.stat.nlink() - 1);
@@ -802,17 +813,17 @@ public final class Cache {
         Node moved = source.node;
         int arrived = stat.isDirectory() ? 1 : 0;
         int left = target != null && target.node.stat.isDirectory() ? 1 : 0;
-        expect(false, moved.inode, fromName, ticket);
-        expect(true, moved.inode, toName, ticket);
+        expect(new Echo(stat.version(), false, moved.inode, fromName), ticket);
+        expect(new Echo(stat.version(), true, moved.inode, toName), ticket);
         if (target != null && exchange) {
             Node other = target.node;
-            expect(false, other.inode, toName, ticket);
-            expect(true, other.inode, fromName, ticket);
+            expect(new Echo(stat.version(), false, other.inode, toName), ticket);
+            expect(new Echo(stat.version(), true, other.inode, fromName), ticket);
             link(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
             other.fresh = false;
             recent.note(other.inode);
         } else if (target != null) {
-            lose(target, stat.ctime(), ticket);
+            lose(target, stat, ticket);
         }
         link(to, toName, moved).trusted =
                 source.trusted && !recent.wasTold(moved.inode, ticket.time()) && tellsOfEntries(to);
@@ -829,28 +840,34 @@ public final class Cache {
         notifyAll();
         int back = exchange ? left : 0;
         if (from == to) {
-            touch(from, stat.ctime(), back - left, ticket);
+            touch(from, stat, back - left, ticket);
         } else {
-            touch(from, stat.ctime(), back - arrived, ticket);
-            touch(to, stat.ctime(), arrived - left, ticket);
+            touch(from, stat, back - arrived, ticket);
+            touch(to, stat, arrived - left, ticket);
         }
     }
 
     /** Works out a directory's attributes after a change of its names: the kernel asks for them after each. */
-    private void touch(Node directory, Instant time, int subdirectories, Ticket ticket) {
+    private void touch(Node directory, Stat entry, int subdirectories, Ticket ticket) {
         Stat stat = directory.stat;
+        Instant time = entry.ctime();
         directory.fresh &= isCurrent(directory, ticket);
-        directory.listedVersion = -1;
+        noteChange(directory, entry, ticket);
         table.setStat(directory, Stats.with(stat, time, time, stat.nlink() < 2 ? 1 : stat.nlink() + subdirectories));
         recent.note(directory.inode);
     }
 
-    private void expect(boolean got, long inode, Octets name, Ticket ticket) {
+    private static void noteChange(Node directory, @Nullable Stat changed, Ticket ticket) {
+        directory.listedVersion = changed == null || ticket.local() ? -1 : changed.version();
+        directory.changedHere = true;
+    }
+
+    private void expect(Echo echo, Ticket ticket) {
         // Otherwise the echo may have been here already.
-        if (!ticket.local() && !recent.wasTold(inode, ticket.time())) {
-            echoes.merge(new Echo(got, inode, name), 1, Integer::sum);
+        if (!ticket.local() && !recent.wasTold(echo.inode, ticket.time())) {
+            echoes.add(echo);
             if (echoes.size() > ECHOES_MAX) {
-                echoes.remove(echoes.keySet().iterator().next());
+                echoes.remove(echoes.iterator().next());
             }
         }
     }
@@ -945,8 +962,8 @@ public final class Cache {
         if (stat.isDirectory() && from != null) {
             table.moveStrays(from, to);
         }
-        boolean lost = from != null && !isExpected(new Echo(false, stat.inode(), from.name()));
-        boolean got = to != null && !isExpected(new Echo(true, stat.inode(), to.name()));
+        boolean lost = from != null && !echoes.remove(new Echo(revision, false, stat.inode(), from.name()));
+        boolean got = to != null && !echoes.remove(new Echo(revision, true, stat.inode(), to.name()));
         if (from != null && lost) {
             lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS, revision);
         }
@@ -963,12 +980,6 @@ public final class Cache {
                 dropAll();
             }
         }
-    }
-
-    private boolean isExpected(Echo echo) {
-        boolean expected = echoes.containsKey(echo);
-        echoes.computeIfPresent(echo, (same, count) -> count == 1 ? null : count - 1);
-        return expected;
     }
 
     /** An event has no access control list, so the cluster tells whether one may have shut the user out. */

@@ -68,8 +68,12 @@ public final class Node {
     /** Whether the user is known to be allowed to list a directory; null until the cache has asked. */
     @Nullable Boolean listable;
 
-    /** A version that the directory had no later than when it was listed; -1 if this mount has changed it since. */
+    /** A version that the directory had no later than when it was listed, or that of this mount's last change in it; -1 if that is not known. */
     long listedVersion;
+
+    /** Whether it is the latter. Only the feed can tell that no other client has changed the directory before. */
+    boolean changedHere;
+
     /** When a program last began to list it; 0 for never. */
     public volatile long listedNanos;
 

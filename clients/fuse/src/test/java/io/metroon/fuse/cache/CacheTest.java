@@ -101,7 +101,11 @@ class CacheTest {
     }
 
     private static Stat directory(long inode) {
-        return stat(inode, EntryType.DIRECTORY, 1, 2);
+        return directory(inode, 1);
+    }
+
+    private static Stat directory(long inode, long version) {
+        return stat(inode, EntryType.DIRECTORY, version, 2);
     }
 
     private static Stat file(long inode, long version) {
@@ -121,20 +125,21 @@ class CacheTest {
     }
 
     private Node made(Octets name, long inode) {
-        return cache.created(root, name, directory(inode), cache.ticket()).node();
+        return cache.created(root, name, directory(inode, revision + 1), cache.ticket())
+                .node();
     }
 
     @Test
     void echoesOfOwnChanges_dropNothing_howeverLateTheyCome() {
         Node directory = made(A, 2);
-        cache.created(directory, A, file(3, 1), cache.ticket());
-        cache.renamed(directory, A, directory, B, false, file(3, 2), cache.ticket());
-        cache.renamed(root, A, root, B, false, stat(2, EntryType.DIRECTORY, 4, 2), cache.ticket());
+        cache.created(directory, A, file(3, 12), cache.ticket());
+        cache.renamed(directory, A, directory, B, false, file(3, 13), cache.ticket());
+        cache.renamed(root, A, root, B, false, directory(2, 14), cache.ticket());
 
-        tell(Kind.CREATED, null, "/m/a", 1, directory(2));
-        tell(Kind.CREATED, null, "/m/a/a", 2, file(3, 1));
-        tell(Kind.MOVED, "/m/a/a", "/m/a/b", 2, file(3, 2));
-        tell(Kind.MOVED, "/m/a", "/m/b", 1, stat(2, EntryType.DIRECTORY, 4, 2));
+        tell(Kind.CREATED, null, "/m/a", 1, directory(2, 11));
+        tell(Kind.CREATED, null, "/m/a/a", 2, file(3, 12));
+        tell(Kind.MOVED, "/m/a/a", "/m/a/b", 2, file(3, 13));
+        tell(Kind.MOVED, "/m/a", "/m/b", 1, directory(2, 14));
 
         assertThat(dropped).isEmpty();
         assertThat(cache.lacks(directory, A)).isTrue();
@@ -176,15 +181,15 @@ class CacheTest {
     @Test
     void equalRenamesOfABusyDirectory_areAllKnownAsEchoes() {
         Node directory = made(A, 2);
-        tell(Kind.CREATED, null, "/m/a", 1, directory(2));
+        tell(Kind.CREATED, null, "/m/a", 1, directory(2, 11));
         for (int i = 0; i < 3; i++) {
             Ticket ticket = cache.ticket();
             cache.created(directory, Octets.of("f" + i), file(3 + i, 1), cache.ticket());
-            cache.renamed(root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2), ticket);
+            cache.renamed(root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2, 12 + i), ticket);
         }
 
         for (int i = 0; i < 3; i++) {
-            tell(Kind.MOVED, i == 1 ? "/m/b" : "/m/a", i == 1 ? "/m/a" : "/m/b", 1, directory(2));
+            tell(Kind.MOVED, i == 1 ? "/m/b" : "/m/a", i == 1 ? "/m/a" : "/m/b", 1, directory(2, 12 + i));
             assertThat(cache.path(directory)).hasToString("/m/b");
         }
         assertThat(dropped).isEmpty();
