@@ -40,6 +40,10 @@ final class LogRecovery {
         }
         replay.segment(last, true);
         replay.finish();
+        if (last.headSlot().isEmpty() && !sealed.isEmpty()) {
+            // Its copy gets a head that names all slots.
+            sealed.addLast(new WriteAheadLog.Sealed(sealed.removeLast().number(), replay.highestSlot()));
+        }
         if (replay.config().members().size() == 1 && replay.hasLossesInLastSegment()) {
             // The new segment leaves out what is damaged, and no peer has it: an operator may still read most of it.
             files.keepAsDamaged(lastNumber);
