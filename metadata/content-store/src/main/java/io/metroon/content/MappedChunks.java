@@ -66,7 +66,9 @@ final class MappedChunks {
 
     /** Copies a part of a file to the start of a buffer, if that needs no disk. The bytes are not verified. */
     boolean copy(Path root, Chunk chunk, ChunkFormat.Span span, ByteBuffer into) {
-        lock.readLock().lock();
+        if (!lock.readLock().tryLock()) {
+            return false;
+        }
         try {
             MappedByteBuffer file = files.get(new Key(root, chunk));
             MappedByteBuffer part = file == null ? null : file.slice((int) span.position(), span.bytes());
@@ -74,7 +76,11 @@ final class MappedChunks {
                 return false;
             }
             into.put(0, part, 0, span.bytes());
+            // After a SIGBUS, Java 17 throws only at a later call into the VM, such as this.
+            byte[][][] unused = new byte[span.block() & 1][0][0];
             return true;
+        } catch (InternalError goneSinceTheCheck) {
+            return false;
         } finally {
             lock.readLock().unlock();
         }
