@@ -29,9 +29,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -101,7 +99,7 @@ public final class DirectoryRestore {
             FilePath source = new FilePath(
                     from.names().stream().map(name -> Name.of(name.toBytes())).toList());
             Stat top = past.stat(source);
-            createClosed(staging);
+            long inode = createClosed(staging);
             try {
                 dropInherited(staging);
                 copy(source, top, copy);
@@ -109,7 +107,7 @@ public final class DirectoryRestore {
                 move(source, top, copy, to);
             } catch (RuntimeException failure) {
                 try {
-                    discard(staging);
+                    discard(staging, inode);
                 } catch (RuntimeException left) {
                     failure.addSuppressed(left);
                 }
@@ -123,20 +121,12 @@ public final class DirectoryRestore {
         return new Copied(entries, properties, objects, withheld, uploads);
     }
 
-    /** Entry by entry: a recursive delete goes to the trash, where it could push out what somebody needs. */
-    private void discard(MetroonPath staging) {
-        batch.clear();
-        batchBytes = 0;
-        Deque<MetroonPath> directories = new ArrayDeque<>();
-        cluster.walk(staging).forEach(entry -> {
-            if (entry.isDirectory()) {
-                directories.push(entry.path());
-            } else {
-                add(new Operation.Delete(entry.path(), false, Precondition.NONE), 0);
-            }
-        });
-        directories.forEach(directory -> add(new Operation.Delete(directory, false, Precondition.NONE), 0));
-        send();
+    /** In the trash it could push out what somebody needs. By its inode, since another user may have put something else at its path. */
+    private void discard(MetroonPath staging, long inode) {
+        cluster.delete(staging.ofInode(inode), true);
+        cluster.trash().list().stream()
+                .filter(item -> item.path().names().equals(staging.names()))
+                .forEach(item -> cluster.trash().remove(item.id()));
     }
 
     /** Only the directory of an upload has no versions. In any other, each step of the copy would leave one, perhaps locked. */
@@ -157,8 +147,11 @@ public final class DirectoryRestore {
         }
     }
 
-    private void createClosed(MetroonPath directory) {
-        cluster.execute(Operation.Create.directory(directory).with(CLOSED));
+    /** Returns its inode. */
+    private long createClosed(MetroonPath directory) {
+        return cluster.execute(Operation.Create.directory(directory).with(CLOSED))
+                .entry()
+                .inode();
     }
 
     /** Else the copies would get access control lists that the originals did not have. */

@@ -189,6 +189,22 @@ class ArchiveCommandsTest {
             assertThat(restore.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .doesNotStartWith("0 ")
                     .contains("is damaged");
+
+            // Whoever may write beside the target can put something else in the place of that directory.
+            fs.createDirectory("/home");
+            FutureTask<String> misled =
+                    new FutureTask<>(() -> run("restore", archive, "--path", "/p", "--to", "/home/q"));
+            daemons.execute(misled);
+            await().atMost(TIMEOUT).until(() -> !fs.list("/home").entries().isEmpty());
+            String replaced = "/home/" + fs.list("/home").entries().get(0).name();
+            fs.rename(replaced, "/home/away");
+            fs.createSymlink(replaced, "/p");
+            daemons.execute(new FutureTask<>(() -> Files.writeString(chunk, "rot")));
+
+            assertThat(misled.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).doesNotStartWith("0 ");
+            assertThat(fs.list("/p").entries().stream()
+                            .map(entry -> entry.name().toString()))
+                    .contains("a", "z");
         }
     }
 
