@@ -4,6 +4,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.ConnectionSettings;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
+import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
@@ -723,7 +724,11 @@ public sealed class BasicMetroonFileSystem extends FileSystem permits MetroonFil
             super.close();
         } finally {
             closed = true;
-            release.clean();
+            try {
+                release.clean();
+            } catch (MetroonException failed) {
+                first = first == null ? Failures.of(failed) : first;
+            }
         }
         if (first != null) {
             throw first;

@@ -98,7 +98,20 @@ final class MetroonInputStream extends FSInputStream
         if (!into.hasRemaining() || position >= length) {
             return into.hasRemaining() ? -1 : 0;
         }
-        int before = into.remaining();
+        long start = position;
+        int filled = into.position();
+        try {
+            fill(into);
+        } catch (IOException | RuntimeException failed) {
+            // The caller gets no count, so its next read must bring these bytes again.
+            position = start;
+            into.position(filled);
+            throw failed;
+        }
+        return count(into.position() - filled);
+    }
+
+    private void fill(ByteBuffer into) throws IOException {
         while (into.hasRemaining() && position < length) {
             if (into.remaining() >= WINDOW_BYTES && !isInWindow()) {
                 position += file.read(position, into);
@@ -110,7 +123,6 @@ final class MetroonInputStream extends FSInputStream
                 position += count;
             }
         }
-        return count(before - into.remaining());
     }
 
     private boolean isInWindow() {

@@ -1,6 +1,7 @@
 package io.metroon.hadoop;
 
 import io.metroon.client.Attributes;
+import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonException;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
@@ -161,18 +162,8 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
         }
         closed = true;
         try {
-            Stat stored = shared.change(() -> {
-                try (file) {
-                    if (torn != null) {
-                        throw torn.copy();
-                    }
-                    drain();
-                    if (System.nanoTime() - passedNanos > RECENT_NANOS) {
-                        touch();
-                    }
-                }
-                return file.stat();
-            });
+            // What was written before an interrupt must still be stored.
+            Stat stored = shared.change(() -> Interrupts.deferred(this::finish));
             if (stored.nlink() == 0) {
                 throw new FileNotFoundException(
                         "File does not exist: " + stored.path() + " was deleted while it was written");
@@ -180,6 +171,19 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
         } finally {
             whenClosed.accept(this);
         }
+    }
+
+    private Stat finish() {
+        try (file) {
+            if (torn != null) {
+                throw torn.copy();
+            }
+            drain();
+            if (System.nanoTime() - passedNanos > RECENT_NANOS) {
+                touch();
+            }
+        }
+        return file.stat();
     }
 
     /** As in HDFS, a file was modified when it was closed: jobs find new files by that time. Only the owner may set one time alone. */

@@ -2,6 +2,7 @@ package io.metroon.hadoop;
 
 import io.metroon.client.Accounts;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.Interrupts;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.files.OpenFiles;
@@ -58,7 +59,10 @@ final class SharedClient {
             IN_USE.remove(settings);
         }
         try {
-            files.close();
+            boolean unused = Interrupts.deferred(() -> {
+                files.close();
+                return true;
+            });
         } finally {
             client.close();
         }

@@ -85,6 +85,19 @@ class MetroonOutputStreamTest {
     }
 
     @Test
+    void theCloseOfAnInterruptedThread_storesTheLastBytes() throws IOException {
+        out.write(1);
+        nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
+        Thread.currentThread().interrupt();
+
+        Throwable thrown = catchThrowable(out::close);
+
+        assertThat(Thread.interrupted()).isTrue();
+        assertThat(thrown).isNull();
+        assertThat(shared.client.stat(FILE).size()).isEqualTo(1);
+    }
+
+    @Test
     void anInterruptedSync_losesNoBytes_andTheStreamGoesOn() throws IOException {
         out.write(1);
         Throwable unused = interruptedWhileItAsksForRoom(out::hsync);

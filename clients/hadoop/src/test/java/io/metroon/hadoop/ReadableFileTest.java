@@ -14,6 +14,7 @@ import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.OpenFiles;
 import io.metroon.testing.Relay;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -59,6 +60,23 @@ class ReadableFileTest {
             direct.delete(FILE, false);
 
             assertThat(file.read(0, ByteBuffer.allocate(3 * BYTES))).isEqualTo(2 * BYTES);
+        }
+    }
+
+    @Test
+    void aReadThatThrows_leavesThePositionAndTheBuffer() throws IOException {
+        direct.putContent(FILE, new byte[40 * BYTES]);
+        ByteBuffer rest = ByteBuffer.allocate(40 * BYTES);
+        try (MetroonInputStream in = new MetroonInputStream(ReadableFile.open(files, FILE), bytes -> {})) {
+            assertThat(in.read()).isZero();
+            relay.hold();
+            Thread.currentThread().interrupt();
+            assertThatThrownBy(() -> in.read(rest)).isInstanceOf(InterruptedIOException.class);
+            assertThat(Thread.interrupted()).isTrue();
+            relay.release();
+
+            assertThat(rest.position()).isZero();
+            assertThat(in.read(rest)).isEqualTo(40 * BYTES - 1);
         }
     }
 

@@ -1,8 +1,11 @@
 package io.metroon.hadoop;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Accounts;
+import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.ConnectionSettings;
 import io.metroon.client.MetroonClient;
@@ -10,6 +13,8 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Stat;
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.files.OpenFile;
+import io.metroon.files.OpenOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -47,6 +52,26 @@ class SharedClientTest {
         ConnectionSettings connection = ConnectionSettings.parse(node.url(), Map.of());
         Login login = new Login(null, List.of(), tokenFile.toString(), null, null);
         return SharedClient.acquire(new ClusterSettings(connection, login, 64 << 20, 64 << 20, Duration.ofHours(1)));
+    }
+
+    @Test
+    void theReleaseByAnInterruptedThread_endsTheLease() {
+        try (InMemoryNode node = InMemoryNode.start()) {
+            SharedClient shared = SharedClient.acquire(new ClusterSettings(
+                    ConnectionSettings.parse(node.url(), Map.of()),
+                    new Login(null, List.of(), null, null, null),
+                    1 << 20,
+                    1 << 20,
+                    Duration.ZERO));
+            OpenFile unused = shared.files.open(FILE, OpenOptions.SOLE_WRITE.create(Attributes.NONE));
+            Thread.currentThread().interrupt();
+
+            Throwable thrown = catchThrowable(shared::release);
+
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(thrown).isNull();
+            assertThat(node.client().blocking().leases().list()).isEmpty();
+        }
     }
 
     @Test
