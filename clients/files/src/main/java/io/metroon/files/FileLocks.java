@@ -41,8 +41,10 @@ final class FileLocks {
         this.lockedFiles = lockedFiles;
     }
 
-    void asks(Owner owner, OpenFile through) {
-        owners.put(owner, new Asked(through));
+    /** Returns what to run when the cluster has refused the lock: an owner that has asked for no other then needs no unlock. */
+    Runnable asks(Owner owner, OpenFile through) {
+        Asked asked = new Asked(through);
+        return owners.put(owner, asked) == null ? () -> owners.remove(owner, asked) : () -> {};
     }
 
     @Nullable OpenFile openOf(Owner owner) {

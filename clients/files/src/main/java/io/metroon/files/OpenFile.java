@@ -38,6 +38,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class OpenFile implements AutoCloseable {
     private static final long SIZE_MAX = (1L << 53) - 1;
+    /** Unlocks in one request, which may also carry writes. */
+    private static final int RELEASES_MAX = 200;
+
     private static final long POLL_MILLIS_MAX = 50;
 
     private final OpenFiles files;
@@ -581,8 +584,14 @@ public final class OpenFile implements AutoCloseable {
                 throw fenced.copy();
             }
             // Noted first: a lock whose outcome is unknown must be released too.
-            file.locks.asks(owner, this);
-            return sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)), file.queue::change);
+            Runnable whenRefused = file.locks.asks(owner, this);
+            return sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)), file.queue::change)
+                    .thenApply(outcomes -> {
+                        if (Calls.failure(outcomes.get(0)) instanceof RefusedException refused && refused.isLocked()) {
+                            whenRefused.run();
+                        }
+                        return outcomes;
+                    });
         });
         try {
             Outcome.Done unused = result(asked);
@@ -910,15 +919,23 @@ public final class OpenFile implements AutoCloseable {
     /** Repeats the unlocks until they are answered. A close alone leaves the locks while this client has another handle of the file. */
     private CompletableFuture<Outcome> sendClose(OpenHandle held, List<FileLocks.Owner> owners) {
         // An owner that has asked again meanwhile releases these locks with its new ones.
-        List<Operation> last = Stream.concat(
+        List<Operation> all = Stream.concat(
                         owners.stream()
                                 .filter(owner -> file.locks.openOf(owner) == null)
                                 .map(owner -> held.lock(everything(owner))),
                         Stream.of(held.close()))
                 .toList();
-        return sendLock(last, file.queue::barrier).thenApply(outcomes -> {
+        CompletableFuture<List<Outcome>> answered = CompletableFuture.completedFuture(List.of());
+        for (int from = 0; from < all.size(); from += RELEASES_MAX) {
+            List<Operation> part = all.subList(from, Math.min(all.size(), from + RELEASES_MAX));
+            answered = answered.thenCombine(
+                    sendLock(part, file.queue::barrier),
+                    (earlier, later) ->
+                            Stream.concat(earlier.stream(), later.stream()).toList());
+        }
+        return answered.thenApply(outcomes -> {
             Outcome outcome = outcomes.get(outcomes.size() - 1);
-            if (last.size() > 1 && files.leases.mustRepeat(outcome)) {
+            if (all.size() > 1 && outcomes.stream().anyMatch(files.leases::mustRepeat)) {
                 files.repeatSoon(() -> {
                     CompletableFuture<Outcome> unused = sendClose(held, owners);
                 });

@@ -1,9 +1,11 @@
 package io.metroon.nio;
 
 import io.metroon.client.ErrorCode;
+import io.metroon.client.MetroonException;
 import io.metroon.client.RangeLock;
 import io.metroon.client.Stat;
 import io.metroon.files.Fence;
+import io.metroon.files.OpenFile;
 import java.io.IOException;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -39,10 +41,7 @@ final class ChannelLocks {
         }
 
         RangeLock wanted() {
-            return range(isShared() ? RangeLock.Type.SHARED : RangeLock.Type.EXCLUSIVE);
-        }
-
-        private RangeLock range(RangeLock.Type type) {
+            RangeLock.Type type = isShared() ? RangeLock.Type.SHARED : RangeLock.Type.EXCLUSIVE;
             long end = position() + size() == Long.MAX_VALUE ? RangeLock.TO_THE_END : position() + size() - 1;
             return new RangeLock(owner, false, type, position(), end, (int)
                     ProcessHandle.current().pid());
@@ -80,13 +79,25 @@ final class ChannelLocks {
             channel.requireOpen();
             if (valid) {
                 try {
-                    boolean unused = channel.callUninterruptibly(file -> file.tryLock(range(RangeLock.Type.NONE)));
+                    boolean unused = channel.callUninterruptibly(this::unlock);
                 } catch (IOException failure) {
                     if (Failures.code(failure.getCause()) != ErrorCode.EFENCED) {
                         throw failure;
                     }
+                } finally {
+                    remove(this);
                 }
-                remove(this);
+            }
+        }
+
+        private boolean unlock(OpenFile file) {
+            try {
+                file.unlockAll(owner, false);
+                return true;
+            } catch (MetroonException failure) {
+                // Another machine may have the lock already, or nobody would release it.
+                file.abandonLocks(owner, false);
+                throw failure;
             }
         }
     }

@@ -12,6 +12,8 @@ import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
 import java.nio.file.AtomicMoveNotSupportedException;
 import java.nio.file.CopyOption;
 import java.nio.file.DirectoryNotEmptyException;
@@ -20,6 +22,8 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -80,14 +84,7 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
                 return together;
             });
         } else {
-            try (InputStream content = Files.newInputStream(from)) {
-                Files.copy(
-                        content,
-                        to,
-                        options.stream()
-                                .filter(StandardCopyOption.REPLACE_EXISTING::equals)
-                                .toArray(CopyOption[]::new));
-            }
+            copyContent();
         }
         Attributes attributes = source.isSymlink()
                 ? Attributes.NONE
@@ -101,6 +98,21 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
             target.change(to, false, attributes.mtime(source.mtime()).atime(source.atime()));
         } else if (!source.isSymlink()) {
             target.change(to, false, attributes.mtime(Attributes.NOW).atime(Attributes.NOW));
+        }
+    }
+
+    /** Only its owner can read the copy until it is complete and gets its mode. */
+    private void copyContent() throws IOException {
+        try (InputStream content = Files.newInputStream(from)) {
+            if (replaces()) {
+                Files.deleteIfExists(to);
+            }
+            try (OutputStream copy = Channels.newOutputStream(Files.newByteChannel(
+                    to,
+                    Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"))))) {
+                content.transferTo(copy);
+            }
         }
     }
 

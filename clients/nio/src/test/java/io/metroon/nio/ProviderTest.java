@@ -141,6 +141,51 @@ class ProviderTest {
     }
 
     @Test
+    void aReleaseWithoutAnAnswer_endsTheLock_onBothSides() throws IOException {
+        Path file = Files.createFile(there.getPath("/f"));
+        try (Relay relay = new Relay(node.url());
+                FileSystem behind = FileSystems.newFileSystem(
+                        URI.create(relay.url().replace("http", "metroon")), Map.of("timeout", "2"));
+                FileChannel own = FileChannel.open(behind.getPath("/f"), StandardOpenOption.WRITE);
+                FileChannel other = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            FileLock lock = own.lock();
+            relay.holdReplies();
+            assertThatThrownBy(lock::release).hasCauseInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+
+            await().atMost(SECONDS, TimeUnit.SECONDS).until(() -> other.tryLock() != null);
+
+            assertThat(lock.isValid()).isFalse();
+        }
+    }
+
+    /** A batch has at most 1,000 operations. */
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(strings = {"released", "refused", "held"})
+    void aChannelWithManyLocks_storesItsWrites_andEndsThemAll(String fate) throws IOException {
+        Path file = Files.createFile(here.getPath("/f"));
+        try (FileChannel other = FileChannel.open(there.getPath("/f"), StandardOpenOption.WRITE);
+                FileChannel staying = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            FileLock foreign = other.lock(fate.equals("refused") ? 0 : 2_000, 2_000, false);
+            try (FileChannel own = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                for (int i = 0; i < 1_001; i++) {
+                    FileLock lock = own.tryLock(i, 1, false);
+                    if (fate.equals("released")) {
+                        lock.release();
+                    }
+                }
+                own.lock(5_000, 1, false);
+                own.write(ByteBuffer.allocate(3));
+            }
+            foreign.release();
+
+            assertThat(staying.size()).isEqualTo(3);
+            assertThat(other.tryLock()).isNotNull();
+        }
+    }
+
+    @Test
     void anAsynchronousChannel_writesAndReads_andFailsThroughItsFutureWhenItIsClosed() throws Exception {
         CompletableFuture<Integer> written = new CompletableFuture<>();
         try (AsynchronousFileChannel out =
@@ -328,6 +373,17 @@ class ProviderTest {
                         Map.of("permissions", PosixFilePermissions.fromString("rwxr-----"), "lastModifiedTime", time));
         assertThat((byte[]) Files.getAttribute(copy, "user:k")).containsExactly(7);
         assertThat(Files.isExecutable(copy)).isTrue();
+    }
+
+    @Test
+    void anUnfinishedCopyToAnotherFileSystem_isPrivate() throws IOException {
+        Path file = Files.write(here.getPath("/f"), new byte[100]);
+        Path copy = Files.createDirectory(there.getPath("/d")).resolve("f");
+        node.client().blocking().quotas().set(new Quota.Directory(MetroonPath.of("/d")), Quota.NONE.withBytes(10));
+
+        assertThatThrownBy(() -> Files.copy(file, copy)).hasMessageContaining("the quota");
+
+        assertThat(Files.getPosixFilePermissions(copy)).isEqualTo(PosixFilePermissions.fromString("rw-------"));
     }
 
     @Test
