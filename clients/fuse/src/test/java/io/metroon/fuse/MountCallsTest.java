@@ -99,6 +99,48 @@ class MountCallsTest {
         assertThat(kernel.list(ROOT, "top/d")).isEmpty();
     }
 
+    /** The write and the chmod share a log entry, which takes the file's version ahead of the revision. */
+    private void publish(String name, String target) {
+        Descriptor file = kernel.open(ROOT, name, ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        kernel.write(file, 0, "text");
+        kernel.chmod(file, 0600);
+        kernel.close(file);
+        kernel.rename(ROOT, name, target);
+    }
+
+    @Test
+    void aMoveRightAfterAnOwnOne_isNotTakenForThat_andTheOwnOneIsKnown() {
+        List.of("tmp", "in", "done").forEach(directory -> kernel.mkdir(ROOT, directory));
+        here.catchUp();
+        here.feed.hold();
+        publish("tmp/x", "in/x");
+        assertThat(rest.stat("/in/x").version()).isGreaterThan(rest.stat("/in").version());
+        rest.rename("/in/x", "/done/x");
+        kernel.mkdir(ROOT, "done/own");
+        here.catchUp();
+        kernel.stat(ROOT, "done/own");
+
+        assertThat(kernel.list(ROOT, "done")).containsExactly("own", "x");
+        Cache cache = here.volume.cache;
+        assertThat(cache.isComplete(
+                        cache.node(Operations.ROOT + rest.stat("/tmp").inode())))
+                .isTrue();
+    }
+
+    @Test
+    void aRenameOntoAnotherNameOfTheFile_leavesBothInTheListings() {
+        List.of("a", "b").forEach(directory -> kernel.mkdir(ROOT, directory));
+        List.of("a/f", "b/f").forEach(file -> kernel.writeFile(ROOT, file, "text"));
+        here.catchUp();
+        here.feed.hold();
+        rest.delete("/b/f");
+        rest.link("/a/f", "/b/f");
+        kernel.rename(ROOT, "a/f", "b/f");
+        here.catchUp();
+
+        assertThat(kernel.list(ROOT, "a")).containsExactly("f");
+    }
+
     /** The two events differ only in their directories and revisions. */
     @Test
     void anEqualLinkInAnotherDirectory_isNotTakenForTheOwnOne() {

@@ -3,6 +3,7 @@ package io.metroon.fuse.cache;
 import io.metroon.client.Change;
 import io.metroon.client.Entry;
 import io.metroon.client.EntryType;
+import io.metroon.client.Listing;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Stat;
@@ -85,11 +86,20 @@ public final class Cache {
         void crowded();
     }
 
-    /** When a request was sent, and how far the feed had come then. A local change has no echo. */
-    public record Ticket(long time, long revision, boolean local) {
+    /**
+     * When a request was sent, and how far the feed had come then. A local change has no echo.
+     *
+     * @param change the revision of the change that the request has made; negative if that is not known
+     */
+    public record Ticket(long time, long revision, boolean local, long change) {
+        /** For the answer to a change. An entry's version can't stand for this revision: it runs ahead if one log entry changes it twice. */
+        public Ticket changedAt(long answer) {
+            return new Ticket(time, revision, local, answer);
+        }
+
         /** For an answer of this revision. At a weak read level it can be from before what the feed has told. */
         public Ticket answeredAt(long answer) {
-            return answer >= 0 && answer < revision ? new Ticket(-1, revision, local) : this;
+            return answer >= 0 && answer < revision ? new Ticket(-1, revision, local, change) : this;
         }
     }
 
@@ -127,7 +137,7 @@ public final class Cache {
     // What is known
 
     public synchronized Ticket ticket() {
-        return new Ticket(recent.now(), feedRevision, false);
+        return new Ticket(recent.now(), feedRevision, false, -1);
     }
 
     public synchronized Node node(long id) {
@@ -380,9 +390,14 @@ public final class Cache {
         return isUnchanged || isFed(directory) ? knownItems(directory) : null;
     }
 
-    /** Whether the feed has told all changes of a directory, and a listing would bring no newer attributes of its entries. */
+    /**
+     * Whether the feed has told all changes of a directory that this mount has changed, and a listing would bring no newer attributes of its
+     * entries. Only up to a page: a program may read the first names of a large directory after each change.
+     */
     private boolean isFed(Node directory) {
-        return directory.listedVersion >= 0
+        return directory.changedHere
+                && directory.listedVersion >= 0
+                && childCount(directory) <= Listing.FIRST.limit()
                 && hasFollowedTo(Math.max(directory.listedVersion, directory.stat.version()))
                 && directory.childLinks().stream().allMatch(link -> link.node.fresh);
     }
@@ -737,13 +752,14 @@ public final class Cache {
 
     // Changes of this mount
 
-    /** Takes a new entry or a new name of one, and hands it out. */
-    public synchronized Found created(Node directory, Octets name, Stat stat, Ticket ticket) {
+    /** Takes a new entry or a new name of one, and hands it out. A new entry has the revision of its creation as its version. */
+    public synchronized Found created(Node directory, Octets name, Stat stat, Ticket asked) {
+        Ticket ticket = asked.change() < 0 ? asked.changedAt(stat.version()) : asked;
         boolean unheardOf = !recent.hasChanged(stat.inode(), ticket.time());
-        expect(new Echo(stat.version(), true, stat.inode(), name), ticket);
+        expect(true, stat.inode(), name, ticket);
         Node linked = table.live(stat.inode());
         Link link = place(directory, name, stat, ticket, linked != null && Stats.hasOnlyGainedName(linked.stat, stat));
-        touch(directory, stat, stat.isDirectory() ? 1 : 0, ticket);
+        touch(directory, stat.ctime(), stat.isDirectory() ? 1 : 0, ticket);
         link.node.complete = stat.isDirectory() && unheardOf && link.trusted && isListable(link.node);
         link.node.listedVersion = stat.version();
         link.node.onlyOurs = true;
@@ -768,7 +784,7 @@ public final class Cache {
     public synchronized void removed(
             Node directory, Octets name, @Nullable Stat after, @Nullable Stat file, Ticket ticket) {
         Link link = directory.child(name);
-        noteChange(directory, after, ticket);
+        noteChange(directory, ticket);
         if (after == null) {
             directory.fresh = false;
         } else {
@@ -776,7 +792,7 @@ public final class Cache {
         }
         if (link != null) {
             boolean current = isCurrent(link.node, ticket);
-            lose(link, after, ticket);
+            lose(link, after == null ? Instant.now() : after.ctime(), ticket);
             if (file != null && current) {
                 // The loss of the name has outdated the ticket, and nothing else has.
                 learn(link.node, file, ticket());
@@ -785,13 +801,9 @@ public final class Cache {
         recent.note(directory.inode);
     }
 
-    /** {@code changed} is an entry that the same change has left, if one is known. */
-    private void lose(Link link, @Nullable Stat changed, Ticket ticket) {
+    private void lose(Link link, Instant time, Ticket ticket) {
         Node node = link.node;
-        Instant time = changed == null ? Instant.now() : changed.ctime();
-        if (changed != null) {
-            expect(new Echo(changed.version(), false, node.inode, link.name), ticket);
-        }
+        expect(false, node.inode, link.name, ticket);
         recent.note(node.inode);
         node.fresh &= ticket.local() && node.links.size() > 1;
         int nlink = node.stat.isDirectory() ? 0 : Math.max(0, node.stat.nlink() - 1);
@@ -804,7 +816,9 @@ public final class Cache {
             Node from, Octets fromName, Node to, Octets toName, boolean exchange, Stat stat, Ticket ticket) {
         Link source = from.child(fromName);
         Link target = to.child(toName);
-        if (source == null || source.node.inode != stat.inode() || (exchange && target == null)) {
+        // A rename onto another name of the same file changes nothing.
+        boolean isVoid = stat.nlink() > 1 && stat.version() < ticket.change();
+        if (source == null || source.node.inode != stat.inode() || (exchange && target == null) || isVoid) {
             // Another client was faster. The feed takes both changes for foreign, but the kernel has moved its names.
             outdateNames(from, fromName);
             outdateNames(to, toName);
@@ -813,17 +827,17 @@ public final class Cache {
         Node moved = source.node;
         int arrived = stat.isDirectory() ? 1 : 0;
         int left = target != null && target.node.stat.isDirectory() ? 1 : 0;
-        expect(new Echo(stat.version(), false, moved.inode, fromName), ticket);
-        expect(new Echo(stat.version(), true, moved.inode, toName), ticket);
+        expect(false, moved.inode, fromName, ticket);
+        expect(true, moved.inode, toName, ticket);
         if (target != null && exchange) {
             Node other = target.node;
-            expect(new Echo(stat.version(), false, other.inode, toName), ticket);
-            expect(new Echo(stat.version(), true, other.inode, fromName), ticket);
+            expect(false, other.inode, toName, ticket);
+            expect(true, other.inode, fromName, ticket);
             link(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
             other.fresh = false;
             recent.note(other.inode);
         } else if (target != null) {
-            lose(target, stat, ticket);
+            lose(target, stat.ctime(), ticket);
         }
         link(to, toName, moved).trusted =
                 source.trusted && !recent.wasTold(moved.inode, ticket.time()) && tellsOfEntries(to);
@@ -840,32 +854,31 @@ public final class Cache {
         notifyAll();
         int back = exchange ? left : 0;
         if (from == to) {
-            touch(from, stat, back - left, ticket);
+            touch(from, stat.ctime(), back - left, ticket);
         } else {
-            touch(from, stat, back - arrived, ticket);
-            touch(to, stat, arrived - left, ticket);
+            touch(from, stat.ctime(), back - arrived, ticket);
+            touch(to, stat.ctime(), arrived - left, ticket);
         }
     }
 
     /** Works out a directory's attributes after a change of its names: the kernel asks for them after each. */
-    private void touch(Node directory, Stat entry, int subdirectories, Ticket ticket) {
+    private void touch(Node directory, Instant time, int subdirectories, Ticket ticket) {
         Stat stat = directory.stat;
-        Instant time = entry.ctime();
         directory.fresh &= isCurrent(directory, ticket);
-        noteChange(directory, entry, ticket);
+        noteChange(directory, ticket);
         table.setStat(directory, Stats.with(stat, time, time, stat.nlink() < 2 ? 1 : stat.nlink() + subdirectories));
         recent.note(directory.inode);
     }
 
-    private static void noteChange(Node directory, @Nullable Stat changed, Ticket ticket) {
-        directory.listedVersion = changed == null || ticket.local() ? -1 : changed.version();
+    private static void noteChange(Node directory, Ticket ticket) {
+        directory.listedVersion = ticket.local() ? -1 : ticket.change();
         directory.changedHere = true;
     }
 
-    private void expect(Echo echo, Ticket ticket) {
+    private void expect(boolean got, long inode, Octets name, Ticket ticket) {
         // Otherwise the echo may have been here already.
-        if (!ticket.local() && !recent.wasTold(echo.inode, ticket.time())) {
-            echoes.add(echo);
+        if (!ticket.local() && !recent.wasTold(inode, ticket.time())) {
+            echoes.add(new Echo(ticket.change(), got, inode, name));
             if (echoes.size() > ECHOES_MAX) {
                 echoes.remove(echoes.iterator().next());
             }
@@ -928,7 +941,7 @@ public final class Cache {
 
     /** For a change that the mount answers itself, and whose revision {@link #told} never gets. */
     public synchronized Ticket localTicket() {
-        return new Ticket(recent.now(), feedRevision, true);
+        return new Ticket(recent.now(), feedRevision, true, -1);
     }
 
     /** Takes the attributes after such a change. */
@@ -944,6 +957,12 @@ public final class Cache {
         changes.forEach(change -> told(revision, change));
         feedRevision = revision;
         notifyAll();
+    }
+
+    /** Takes the end of a gap. A node that lags may have answered from within it. */
+    synchronized void passGap(long revision) {
+        dropAll();
+        told(revision, List.of());
     }
 
     private void told(long revision, Change change) {
@@ -992,6 +1011,9 @@ public final class Cache {
                     && node.inKernel.mayHavePagesBefore(stat.version())) {
                 outdated.contentUnlessOwn(node, stat);
             }
+            if (stat.version() < node.stat.version() && mayHaveClosed(node, stat, mayBeClosed)) {
+                distrustBelow(node);
+            }
             return;
         }
         recent.note(stat.inode());
@@ -1000,13 +1022,17 @@ public final class Cache {
             node.fresh = false;
             node.mayHaveGainedPrivileges |= stat.contentVersion() != stat.version() || Stats.hasSetId(stat);
             outdateKernel(node, stat);
-            if (stat.isDirectory()
-                    && isListable(node)
-                    && (mayBeClosed || (!listable.test(stat) && !hasSameRights(node.stat, stat)))) {
+            if (mayHaveClosed(node, stat, mayBeClosed)) {
                 node.listable = false; // until it is read again
                 distrustBelow(node);
             }
         }
+    }
+
+    private boolean mayHaveClosed(Node node, Stat told, boolean byAcl) {
+        return told.isDirectory()
+                && isListable(node)
+                && (byAcl || (!listable.test(told) && !hasSameRights(node.stat, told)));
     }
 
     private static boolean hasSameRights(Stat one, Stat other) {
@@ -1031,11 +1057,10 @@ public final class Cache {
     private void takeName(Node node, @Nullable Link exact, MetroonPath path, Fate fate, long version) {
         Octets name = path.name();
         // This mount may have moved a directory on the path since.
-        List<Link> links = exact != null && exact.node == node
-                ? List.of(exact)
-                : node.links.stream().filter(link -> link.name.equals(name)).toList();
-        for (Link link : links) {
-            if (link == exact || node.stat.nlink() <= 1 || node.stat.isDirectory()) {
+        boolean isOnly = (exact == null || exact.node != node) && (node.stat.nlink() <= 1 || node.stat.isDirectory());
+        for (Link link :
+                node.links.stream().filter(link -> link.name.equals(name)).toList()) {
+            if (link == exact || isOnly) {
                 withdraw(link, fate, version);
             }
             outdateNames(link.directory, name);

@@ -144,6 +144,7 @@ public final class Feed implements Runnable {
             // again.
             cache.dropAll();
             renewRights.run();
+            cache.passGap(next.event.revision());
         }
         revision = next.event.revision();
         if (next.event instanceof WatchEvent.Changes changes) {

@@ -68,7 +68,7 @@ public final class Node {
     /** Whether the user is known to be allowed to list a directory; null until the cache has asked. */
     @Nullable Boolean listable;
 
-    /** A version that the directory had no later than when it was listed, or that of this mount's last change in it; -1 if that is not known. */
+    /** A version that the directory had no later than when it was listed, or the revision of this mount's last change in it; -1 if that is not known. */
     long listedVersion;
 
     /** Whether it is the latter. Only the feed can tell that no other client has changed the directory before. */

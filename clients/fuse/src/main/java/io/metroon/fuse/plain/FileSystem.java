@@ -183,9 +183,8 @@ public record FileSystem(
         Node parent = nodes.get(0);
         return inodes.entry(remote.changingName(parent, name, () -> {
             Ticket ticket = cache.ticket();
-            Stat stat = remote.at(guard, nodes, paths -> remote.client.execute(operation.apply(paths)))
-                    .entry();
-            return cache.created(parent, name, stat, ticket);
+            Outcome.Done done = remote.at(guard, nodes, paths -> remote.client.execute(operation.apply(paths)));
+            return cache.created(parent, name, done.entry(), ticket.changedAt(done.revision()));
         }));
     }
 
@@ -253,8 +252,8 @@ public record FileSystem(
             operations.add(new Operation.GetStat(directory.resolve(other), false));
         }
         List<Outcome> outcomes = remote.client.batch(operations);
-        outcomes.get(0).done();
-        cache.removed(parent, entry.name(), statIn(outcomes, 1), statIn(outcomes, 2), ticket);
+        long revision = outcomes.get(0).done().revision();
+        cache.removed(parent, entry.name(), statIn(outcomes, 1), statIn(outcomes, 2), ticket.changedAt(revision));
     }
 
     private static @Nullable Stat statIn(List<Outcome> outcomes, int index) {
@@ -345,7 +344,14 @@ public record FileSystem(
                     Outcome.Done done = whiteout == null
                             ? renameOrLetCopy(rename)
                             : withWhiteout(rename, paths.get(0).resolve(source), whiteout);
-                    cache.renamed(from, source, to, target, mode == RenameMode.EXCHANGE, done.entry(), ticket);
+                    cache.renamed(
+                            from,
+                            source,
+                            to,
+                            target,
+                            mode == RenameMode.EXCHANGE,
+                            done.entry(),
+                            ticket.changedAt(done.revision()));
                 })));
         withEntry(
                 request.guard(),

@@ -39,7 +39,7 @@ class CacheTest {
             directory(1),
             10,
             BYTES_MAX,
-            stat -> true,
+            stat -> stat.mode() != 0700,
             new Cache.Outdated() {
                 @Override
                 public void attributes(Node node) {
@@ -133,8 +133,9 @@ class CacheTest {
     void echoesOfOwnChanges_dropNothing_howeverLateTheyCome() {
         Node directory = made(A, 2);
         cache.created(directory, A, file(3, 12), cache.ticket());
-        cache.renamed(directory, A, directory, B, false, file(3, 13), cache.ticket());
-        cache.renamed(root, A, root, B, false, directory(2, 14), cache.ticket());
+        cache.renamed(
+                directory, A, directory, B, false, file(3, 13), cache.ticket().changedAt(13));
+        cache.renamed(root, A, root, B, false, directory(2, 14), cache.ticket().changedAt(14));
 
         tell(Kind.CREATED, null, "/m/a", 1, directory(2, 11));
         tell(Kind.CREATED, null, "/m/a/a", 2, file(3, 12));
@@ -185,7 +186,8 @@ class CacheTest {
         for (int i = 0; i < 3; i++) {
             Ticket ticket = cache.ticket();
             cache.created(directory, Octets.of("f" + i), file(3 + i, 1), cache.ticket());
-            cache.renamed(root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2, 12 + i), ticket);
+            cache.renamed(
+                    root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2, 12 + i), ticket.changedAt(12 + i));
         }
 
         for (int i = 0; i < 3; i++) {
@@ -249,6 +251,43 @@ class CacheTest {
         cache.listed(root, new Listed(1, cache.ticket()), List.of(new Entry(B, file(3, 1))), revision, true);
         assertThat(cache.lacks(root, Octets.of("c"))).isTrue();
         assertThat(cache.find(root, A)).isNull();
+    }
+
+    /** The feed is silent about what happens there meanwhile. */
+    @Test
+    void aDirectoryThatWasClosedForAMoment_isNotComplete_alsoIfItsNewerModeWasReadFirst() {
+        Node directory = made(A, 2);
+        tell(Kind.CREATED, null, "/m/a", 1, directory(2, 11));
+        cache.read(directory, directory(2, 14), cache.ticket());
+        assertThat(cache.lacks(directory, B)).isTrue();
+
+        Stat closed = Stats.changed(directory(2, 12), Attributes.NONE.mode(0700), 0, Instant.EPOCH);
+        tell(Kind.UPDATED, "/m/a", "/m/a", 1, closed);
+
+        assertThat(cache.lacks(directory, B)).isFalse();
+    }
+
+    @Test
+    void aListingFromWithinAGap_isNotComplete() {
+        cache.dropAll();
+        cache.listed(root, new Listed(1, cache.ticket()), List.of(), 15, true);
+
+        cache.passGap(20);
+
+        assertThat(cache.lacks(root, B)).isFalse();
+    }
+
+    @Test
+    void theRemovalOfALink_afterTheMountHasSwappedItsDirectory_leavesNeitherComplete() {
+        Node first = made(A, 2);
+        Node second = made(B, 3);
+        cache.created(first, A, file(4, 13), cache.ticket());
+        cache.created(second, A, stat(4, EntryType.FILE, 14, 2), cache.ticket());
+        cache.renamed(root, A, root, B, true, directory(2, 16), cache.ticket());
+
+        tell(Kind.DELETED, "/m/a/a", null, 0, stat(4, EntryType.FILE, 14, 2));
+
+        assertThat(cache.isComplete(first)).isFalse();
     }
 
     @Test
