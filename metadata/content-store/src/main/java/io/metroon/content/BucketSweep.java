@@ -16,12 +16,15 @@ import org.jspecify.annotations.Nullable;
  * The requests that an idle node sends to the bucket. Each node checks its access every ten sweeps. Every sixty, and at least each hour,
  * the leader compares one of 256 parts with the namespace, which finds lost objects and those of uploads that died with their node. The
  * wall clock chooses the part, so restarts and elections don't set the comparison back.
- * A node that has missed chunks compares their parts as often, whether or not it leads. One thread runs the rounds.
+ * A node that has missed chunks compares a few of their parts as often, in turn, whether or not it leads. One thread runs the rounds.
  */
 public final class BucketSweep {
     private static final int SWEEPS_PER_CHECK = 10;
     private static final int SWEEPS_PER_PART = 60;
     private static final int PARTS = 256;
+
+    /** Each missing chunk of a part costs a request. */
+    private static final int REPEATS_MAX = 4;
 
     private final long sweepMillis;
     private final long partMillis;
@@ -29,11 +32,13 @@ public final class BucketSweep {
     private volatile @Nullable Path file;
     private long checkedMillis;
     private long comparedSlot;
+    private int lastRepeated;
 
     public BucketSweep(long sweepMillis, long nowMillis) {
         this.sweepMillis = sweepMillis;
         partMillis = Math.min(SWEEPS_PER_PART * sweepMillis, TimeUnit.HOURS.toMillis(1));
         comparedSlot = nowMillis / partMillis;
+        lastRepeated = (int) (comparedSlot % PARTS);
     }
 
     /** Takes the counts from a file, and keeps them there from now on. Call it before the first comparison. */
@@ -67,12 +72,16 @@ public final class BucketSweep {
             return Sweep.NONE;
         }
         comparedSlot = nowMillis / partMillis;
-        Sweep found = Sweep.NONE;
-        for (int step = 0; step < PARTS; step++) {
-            int part = (int) ((comparedSlot + step) % PARTS);
-            if (missing.get(part) > 0 || (step == 0 && holdings.leads())) {
-                found = found.plus(compare(bucket, part, holdings));
-            }
+        int due = holdings.leads() ? (int) (comparedSlot % PARTS) : -1;
+        Sweep found = due < 0 ? Sweep.NONE : compare(bucket, due, holdings);
+        int[] repeats = IntStream.rangeClosed(lastRepeated + 1, lastRepeated + PARTS)
+                .map(part -> part % PARTS)
+                .filter(part -> part != due && missing.get(part) > 0)
+                .limit(REPEATS_MAX)
+                .toArray();
+        for (int part : repeats) {
+            lastRepeated = part;
+            found = found.plus(compare(bucket, part, holdings));
         }
         return found;
     }

@@ -169,6 +169,29 @@ class FarBucketTest {
     }
 
     @Test
+    void manyLostChunks_costFewRequestsInAnHour_andEachGetsItsTurn() throws IOException {
+        long hour = 3_600_000;
+        BucketSweep sweep = new BucketSweep(60_000, 0);
+        for (int part = 0; part < 12; part++) {
+            byte[] hash = new byte[Chunk.HASH_BYTES];
+            hash[0] = (byte) (20 * part);
+            holdings.hold(new Chunk(hash, 1, 1));
+            sweep.compare(store, 20 * part, holdings);
+        }
+        holdings.lead(false);
+        link.requests.clear();
+
+        for (int hours = 1; hours <= 3; hours++) {
+            sweep.round(store, holdings, false, hours * hour);
+            assertThat(link.ofChunks("GET")).isEqualTo(4L * hours);
+        }
+
+        assertThat(link.requests.stream().filter(line -> line.matches(".*/\\p{XDigit}{64}-.*")))
+                .doesNotHaveDuplicates();
+        assertThat(sweep.missing()).isEqualTo(12);
+    }
+
+    @Test
     void readersOfAChunk_shareOneRequest_andALoneSmallReadFetchesOnlyItsBlock() throws IOException {
         Chunk chunk = stored(MIB);
         link.delayMillis = 30;
