@@ -22,9 +22,13 @@ record PlainChunks(
     /** A restored cluster that joins meanwhile gets the keys, so this only has to notice one that takes over. */
     private static final int CHUNKS_PER_CHECK = 512;
 
+    /** If so many in a row stay plain, the rest would too, and trying could download the whole bucket. */
+    private static final int LEFT_IN_A_ROW_MAX = 200;
+
     /** See {@link SharedStore#encryptPlain}. */
     void encryptAll(Keyring keys, ContentStore.Holdings holdings, LongConsumer progress) throws ContentStoreException {
         AtomicLong left = new AtomicLong();
+        AtomicLong leftInARow = new AtomicLong();
         AtomicReference<String> reason = new AtomicReference<>();
         try (Transfers transfers = Transfers.ofChunks()) {
             long found = 0;
@@ -35,13 +39,20 @@ record PlainChunks(
                     require(
                             found++ % CHUNKS_PER_CHECK != 0 || ownership.check(),
                             "another cluster may need them, until \"metroon space take-over\"");
+                    require(
+                            leftInARow.get() < LEFT_IN_A_ROW_MAX,
+                            "the search ended after " + LEFT_IN_A_ROW_MAX + " in a row were left, such as " + reason);
                     transfers.start(() -> encrypt(chunk, keys, holdings)
                             .ifPresentOrElse(
                                     why -> {
                                         left.incrementAndGet();
                                         reason.set(why);
+                                        leftInARow.incrementAndGet();
                                     },
-                                    () -> progress.accept(chunk.length())));
+                                    () -> {
+                                        leftInARow.set(0);
+                                        progress.accept(chunk.length());
+                                    }));
                 }
             }
             transfers.finish();

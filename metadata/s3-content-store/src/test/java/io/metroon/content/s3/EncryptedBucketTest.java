@@ -227,6 +227,28 @@ class EncryptedBucketTest implements KeySource {
         requireAll();
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"GET", "PUT"})
+    void aStoreThatRefusesEveryChunk_isNotAskedForAll(String method) throws IOException {
+        for (int deadline = 1; deadline <= 300; deadline++) {
+            Chunk chunk = new Chunk(Hashes.of(new byte[1]), 1, deadline);
+            s3.write(PREFIX + LackingChunks.name(chunk), ChunkFormat.encode(chunk, new byte[1]));
+            holdings.hold(chunk);
+        }
+        known = Optional.of(ring.withPlainChunks(true));
+        try (FaultyLink link = new FaultyLink(s3.port());
+                SharedStore far = SharedStore.open(
+                        store.location().replace("http://127.0.0.1:" + s3.port(), link.url()), "c1", true, this)) {
+            String ofChunk = "(?s)" + method + " [^? ]*/" + PREFIX + "\\p{XDigit}{2}/.*";
+            link.error = head -> head.matches(ofChunk) ? "403 AccessDenied" : "";
+
+            assertThatThrownBy(() -> far.encryptPlain(ring, holdings, bytes -> {}))
+                    .hasMessageContaining("AccessDenied");
+
+            assertThat(link.ofChunks("GET")).isBetween(200L, 250L);
+        }
+    }
+
     @Test
     void plainChunks_stayWhileAnotherClusterUsesTheBucket() throws IOException {
         put(1);
