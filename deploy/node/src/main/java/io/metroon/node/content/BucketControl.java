@@ -174,7 +174,9 @@ final class BucketControl implements SpaceAdmin {
 
     /** Later members and restores reach the bucket by the URL in the log. */
     private void adoptParameters(String location) throws IOException {
-        if (log.has(Feature.AGREED_RETENTION) && replica.leads() && System.nanoTime() - nextUpdateNanos >= 0) {
+        if (!replica.leads()) {
+            parametersAlarm = "";
+        } else if (log.has(Feature.AGREED_RETENTION) && System.nanoTime() - nextUpdateNanos >= 0) {
             nextUpdateNanos = System.nanoTime() + sweepNanos;
             if (peers.agreeOn(location)) {
                 try {

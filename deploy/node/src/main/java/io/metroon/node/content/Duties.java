@@ -27,7 +27,7 @@ final class Duties implements AutoCloseable {
     private final Map<String, Failing> failing = new ConcurrentSkipListMap<>();
     private final int node;
     private final long retryMillisMax;
-    private final BooleanSupplier storeHasAlarm;
+    private final BooleanSupplier storeIsFailing;
     private final List<Thread> threads = new CopyOnWriteArrayList<>();
     private final CountDownLatch closing = new CountDownLatch(1);
 
@@ -38,11 +38,11 @@ final class Duties implements AutoCloseable {
         void run() throws IOException, InterruptedException;
     }
 
-    /** Failures of the store are logged only if it has no alarm, which tells the same. */
-    Duties(int node, long retryMillisMax, BooleanSupplier storeHasAlarm) {
+    /** Failures of the store are logged, unless it fails as a whole, which its alarm tells. */
+    Duties(int node, long retryMillisMax, BooleanSupplier storeIsFailing) {
         this.node = node;
         this.retryMillisMax = retryMillisMax;
-        this.storeHasAlarm = storeHasAlarm;
+        this.storeIsFailing = storeIsFailing;
     }
 
     /** Runs rounds with a pause before each. After failures the pause grows, since requests may cost money. */
@@ -80,7 +80,7 @@ final class Duties implements AutoCloseable {
         } catch (ContentStoreException e) {
             // Disks, bucket and quorum have their own alarms.
             failing.remove(name);
-            if (closing.getCount() > 0 && !storeHasAlarm.getAsBoolean()) {
+            if (closing.getCount() > 0 && !storeIsFailing.getAsBoolean()) {
                 LOG.warn("a {} of the content store failed and will be repeated: {}", name, e.getMessage());
             }
         } catch (IOException | RuntimeException e) {

@@ -7,6 +7,7 @@ import io.metroon.namespace.model.Chunk;
 import io.metroon.node.content.BucketPeers.Left;
 import io.metroon.node.status.ContentProgress;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.LongSummaryStatistics;
@@ -70,11 +71,16 @@ final class Mover {
     }
 
     List<String> alarms() {
+        List<String> obstacles = new ArrayList<>();
         if (!undeletedAlarm.isEmpty() && left().chunks() > 0) {
-            return List.of(undeletedAlarm);
-        } else if (damaged > 0) {
-            return List.of(damaged
+            obstacles.add(undeletedAlarm);
+        }
+        if (damaged > 0) {
+            obstacles.add(damaged
                     + " chunks on this node are damaged and not in the bucket; they stay in the directory content");
+        }
+        if (!obstacles.isEmpty()) {
+            return obstacles;
         } else if (left().chunks() > 0) {
             return List.of(left().chunks() + " chunks on this node have not moved to the bucket yet");
         }

@@ -150,7 +150,7 @@ public final class NodeContent {
         sign = new SignOfLife(replica, store, sweepMillis);
         count = new SpaceCount(namespace);
         packer = new Packer(namespace, forGateway(), store, log, this::mayPack);
-        duties = new Duties(config.node(), sweepMillis, () -> !store.alarms().isEmpty());
+        duties = new Duties(config.node(), sweepMillis, store::isFailing);
         facades = List.of(
                 disks.facade(),
                 survey.facade(guard),
