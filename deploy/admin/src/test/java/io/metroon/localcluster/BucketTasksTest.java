@@ -106,6 +106,15 @@ class BucketTasksTest {
                 .orElseThrow();
     }
 
+    /** Returns the hash of a chunk that only backups need. */
+    private String writeAndDeleteOne() {
+        cluster.must(1, "PUT", "/v1/fs/d?type=directory", "");
+        String hash = writeOne("/d");
+        files.delete("/d", Optional.empty());
+        soon().until(() -> sweepAround(hash).path("waiting").asInt() == 1);
+        return hash;
+    }
+
     private JsonNode sweepAround(String hash) {
         return cluster.must(1, "POST", "/v1/space/sweep", "{\"part\":" + HexFormat.fromHexDigits(hash, 0, 2) + "}")
                 .json();
@@ -142,11 +151,8 @@ class BucketTasksTest {
     @Test
     void anotherEndpoint_getsWhatWasWrittenMeanwhile_andWhatBackupsNeed() throws Exception {
         startInBucket(1);
-        cluster.must(1, "PUT", "/v1/fs/d?type=directory", "");
         writeOne("");
-        String deleted = writeOne("/d");
-        files.delete("/d", Optional.empty());
-        soon().until(() -> sweepAround(deleted).path("waiting").asInt() == 1);
+        String deleted = writeAndDeleteOne();
         try (BucketServer other = cluster.startOtherBucket();
                 FaultyLink toOther = linkTo(other)) {
             copy(s3, other, files.hashes());
@@ -154,6 +160,7 @@ class BucketTasksTest {
 
             assertThat(tryMoveTo(behind(toOther, other))).matches(Answer::ok);
 
+            awaitMoved();
             assertThat(files.hashes()).hasSize(2);
             assertThat(other.chunkHashes(BucketServer.PREFIX))
                     .containsAll(files.hashes())
@@ -163,28 +170,90 @@ class BucketTasksTest {
     }
 
     @Test
-    void aChunkThatStaysAtTheFormerEndpoint_failsTheMove_untilARepetitionCopiesIt() throws Exception {
+    void aCopyFromTheFormerEndpoint_outlastsARestart_andEndsWithoutACommand() throws Exception {
+        startInBucket(2);
+        String deleted = writeAndDeleteOne();
+        link.error = head -> head.contains(deleted) ? "403 AccessDenied" : "";
+        try (BucketServer other = cluster.startOtherBucket()) {
+            copy(s3, other, Set.of());
+            tryMoveTo(other.location());
+            soon().untilAsserted(() -> assertThat(cluster.alarms(1)).contains("1 of backups", "AccessDenied"));
+
+            cluster.restart(1, PLAIN);
+
+            moveTo(other.location());
+            assertThat(cluster.alarms(1)).contains("the endpoint has changed");
+            assertThat(hasMoved(2)).isFalse();
+            link.error = head -> "";
+            awaitMoved();
+            assertThat(other.chunkHashes(BucketServer.PREFIX)).contains(deleted);
+            assertThat(cluster.alarms(1)).doesNotContain("endpoint");
+            assertThat(cluster.directory(1).resolve("former-endpoint")).doesNotExist();
+        }
+    }
+
+    @Test
+    void anOpenCopy_forbidsAThirdEndpoint_untilItsFileIsDeleted() throws Exception {
+        startInBucket(2);
+        String deleted = writeAndDeleteOne();
+        link.error = head -> head.contains(deleted) ? "403 AccessDenied" : "";
+        try (BucketServer other = cluster.startOtherBucket();
+                FaultyLink toOther = linkTo(other)) {
+            copy(s3, other, Set.of());
+            tryMoveTo(other.location());
+            String third = "{\"to\":\"" + behind(toOther, other) + "\"}";
+
+            for (int asked : cluster.nodes()) {
+                assertThat(cluster.answered(asked, "POST", "/v1/space/move", third)
+                                .toString())
+                        .startsWith("400")
+                        .contains("the copy from the former endpoint has not ended");
+            }
+
+            Files.delete(cluster.directory(1).resolve("former-endpoint"));
+            awaitMoved();
+            assertThat(cluster.alarms(1)).doesNotContain("endpoint");
+            assertThat(cluster.answered(2, "POST", "/v1/space/move", third)).matches(Answer::ok);
+        }
+    }
+
+    @Test
+    void aChunkThatIsOnlyAtTheFormerEndpoint_isReadThere() throws Exception {
         startInBucket(2);
         try (BucketServer other = cluster.startOtherBucket();
                 FaultyLink toOther = linkTo(other)) {
             copy(s3, other, Set.of());
             duringListing(toOther, () -> {
                 String hash = writeOne("");
-                link.error = head -> head.contains(hash) ? "403 AccessDenied" : "";
+                toOther.error = head -> head.startsWith("PUT") && head.contains(hash) ? "403 AccessDenied" : "";
             });
 
-            assertThat(tryMoveTo(behind(toOther, other)).toString())
-                    .startsWith("409")
-                    .contains("the endpoint has changed", "1 chunks of files", "AccessDenied");
-            assertThat(cluster.alarms(1)).contains("the endpoint has changed");
-            assertThat(hasMoved(2)).isFalse();
+            tryMoveTo(behind(toOther, other));
 
-            link.error = head -> "";
-            moveTo(behind(toOther, other));
-
-            awaitMoved();
+            soon().untilAsserted(() -> assertThat(cluster.alarms(1)).contains("lacks 1 chunks of files"));
+            files.requireReadable(() -> 1);
             files.requireReadable(() -> 2);
-            assertThat(cluster.alarms(1)).doesNotContain("endpoint");
+        }
+    }
+
+    @Test
+    void aWriteInFlight_reachesTheNewEndpoint() throws Exception {
+        startInBucket(1);
+        byte[] bytes = AcknowledgedFiles.bytes(0, AcknowledgedFiles.BYTES);
+        String hash = AcknowledgedFiles.hash(bytes);
+        try (BucketServer other = cluster.startOtherBucket()) {
+            copy(s3, other, Set.of());
+            link.error = head -> {
+                if (head.startsWith("PUT") && head.contains(hash)) {
+                    moveTo(other.location());
+                    awaitMoved();
+                }
+                return "";
+            };
+
+            assertThat(cluster.call(1, "PUT", "/v1/content/f", bytes)).matches(Answer::ok);
+
+            assertThat(other.chunkHashes(BucketServer.PREFIX)).contains(hash);
         }
     }
 

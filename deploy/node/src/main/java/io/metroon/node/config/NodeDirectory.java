@@ -77,6 +77,11 @@ public record NodeDirectory(Path root) {
         return root.resolve("lost-chunks");
     }
 
+    /** The URL of the bucket from before a change of its endpoint, until the new one has all chunks. */
+    public Path formerEndpoint() {
+        return root.resolve("former-endpoint");
+    }
+
     /** How many chunks the sweeps of this node have missed in each part of the bucket. */
     public Path missingInBucket() {
         return root.resolve("missing-in-bucket");

@@ -15,8 +15,6 @@ import io.metroon.node.content.BucketPeers.Step;
 import io.metroon.node.encryption.KeyFiles;
 import io.metroon.node.status.SpaceStatus;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -50,6 +48,7 @@ final class BucketControl implements SpaceAdmin {
     private final long sweepNanos;
     private final Supplier<CompletionStage<SpaceStatus>> counted;
     private final Mover mover;
+    private final FormerEndpoint former;
     private final LockedContent locked;
     private final S3SecretCheck secrets;
     private final BucketSweep sweep;
@@ -65,11 +64,6 @@ final class BucketControl implements SpaceAdmin {
             });
     private volatile String alarm = "";
     private volatile String parametersAlarm = "";
-
-    /** The URL from before a command of this node changed the endpoint, until the new one has all chunks. */
-    private volatile String former = "";
-
-    private volatile String formerAlarm = "";
     private long nextRoundNanos = System.nanoTime();
     private long nextUpdateNanos = System.nanoTime();
 
@@ -80,6 +74,7 @@ final class BucketControl implements SpaceAdmin {
             BucketPeers peers,
             NodeHoldings holdings,
             Mover mover,
+            FormerEndpoint former,
             LockedContent locked,
             S3SecretCheck secrets,
             long sweepMillis,
@@ -91,6 +86,7 @@ final class BucketControl implements SpaceAdmin {
         this.peers = peers;
         this.holdings = holdings;
         this.mover = mover;
+        this.former = former;
         this.locked = locked;
         this.secrets = secrets;
         this.counted = counted;
@@ -238,6 +234,7 @@ final class BucketControl implements SpaceAdmin {
             throw new IOException("the content is in " + place + ", and can't move from there"
                     + (now.isInBucket() && chunks.keys().encrypts() ? ". It is encrypted in that place" : ""));
         }
+        former.requireEndedBefore(location);
         String own = Placement.isSamePlace(chunks.configured(), location) ? chunks.configured() : location;
         try (SharedStore tried =
                 SharedStore.open(own, replica.cluster(), !now.logged().isEmpty())) {
@@ -250,7 +247,7 @@ final class BucketControl implements SpaceAdmin {
         peers.require(Step.TRY, location);
         String logged = chunks.placement().logged();
         // Another endpoint may have a part of a copy.
-        if (changesEndpoint(logged, location)) {
+        if (Placement.changesEndpoint(logged, location)) {
             if (mover.isMoving()) {
                 throw new IOException("the endpoint can't change while chunks move");
             }
@@ -274,7 +271,8 @@ final class BucketControl implements SpaceAdmin {
     }
 
     private boolean pinsEndpointOf(String location) {
-        return Placement.isSamePlace(chunks.configured(), location) && !changesEndpoint(chunks.configured(), location);
+        return Placement.isSamePlace(chunks.configured(), location)
+                && !Placement.changesEndpoint(chunks.configured(), location);
     }
 
     /** A member whose settings name the endpoint would go on writing there. */
@@ -289,17 +287,6 @@ final class BucketControl implements SpaceAdmin {
         }
     }
 
-    private static boolean changesEndpoint(String from, String to) {
-        return !from.isEmpty() && !endpoint(from).equals(endpoint(to));
-    }
-
-    private static List<String> endpoint(String location) {
-        return Stream.of(location.split("[?&]", -1))
-                .filter(parameter -> parameter.startsWith("endpoint="))
-                .map(parameter -> URLDecoder.decode(parameter, StandardCharsets.UTF_8))
-                .toList();
-    }
-
     @Override
     public CompletionStage<Void> move(String location) {
         return command(() -> {
@@ -311,25 +298,25 @@ final class BucketControl implements SpaceAdmin {
             if (locked.isGuarded()) {
                 if (isLogged(location)) {
                     // The caller only waits.
-                    copyFromFormerEndpoint();
+                    former.endPause();
                     return null;
                 }
                 throw locked.refusal("a move hands their content to whoever controls that bucket");
             }
 
             String logged = chunks.placement().logged();
-            boolean leaves = changesEndpoint(logged, location) && Placement.isSamePlace(logged, location);
+            boolean leaves = Placement.changesEndpoint(logged, location) && Placement.isSamePlace(logged, location);
             try {
                 if (leaves) {
                     requireFreeToLeave(logged);
                 }
                 requireUsableByAll(location);
+                if (leaves) {
+                    // That listing left out dead chunks, and files that were written meanwhile.
+                    former.remember(logged);
+                }
             } catch (IOException e) {
                 throw HttpErrors.invalid("nothing was moved: " + e.getMessage());
-            }
-            if (leaves) {
-                // Before the entry, which may take effect although it times out.
-                former = logged;
             }
             log.apply(new ContentChange.UseBucket(replica.cluster(), location, !logged.isEmpty()));
             chunks.follow();
@@ -338,33 +325,14 @@ final class BucketControl implements SpaceAdmin {
             } catch (ContentStoreException late) {
                 // It follows when it has applied the entry.
             }
-            copyFromFormerEndpoint();
+            former.endPause();
             return null;
         });
     }
 
-    /** Files were written during the listing that allowed the change, and that listing leaves out dead chunks. */
-    private void copyFromFormerEndpoint() {
-        if (hasFormerEndpoint()) {
-            try (SharedStore old = SharedStore.open(former, "", true, chunks.keys())) {
-                FormerEndpoint.copyAll(old, chunks.requireBucket(), holdings);
-            } catch (IOException e) {
-                formerAlarm = "the endpoint has changed, but " + e.getMessage()
-                        + ". Keep the former store, and repeat \"metroon space move\" at node " + replica.node();
-                throw HttpErrors.busy(formerAlarm);
-            }
-        }
-        former = "";
-        formerAlarm = "";
-    }
-
-    private boolean hasFormerEndpoint() {
-        return changesEndpoint(former, chunks.placement().logged());
-    }
-
     /** Unknown while chunks may be only at a former endpoint, so that a command at another node doesn't report the end. */
     BucketPeers.Left left() {
-        return hasFormerEndpoint() ? new BucketPeers.Left(-1, 0, true) : mover.left();
+        return former.isOpen() ? new BucketPeers.Left(-1, 0, true) : mover.left();
     }
 
     @Override
@@ -477,9 +445,11 @@ final class BucketControl implements SpaceAdmin {
 
     List<String> alarms() {
         Placement now = chunks.placement();
-        return Stream.concat(
-                        Stream.of(now.isOnDisks() ? alarm : now.disagreement(), parametersAlarm, formerAlarm),
-                        mover.alarms().stream())
+        return Stream.of(
+                        List.of(now.isOnDisks() ? alarm : now.disagreement(), parametersAlarm),
+                        former.alarms(),
+                        mover.alarms())
+                .flatMap(List::stream)
                 .filter(sentence -> !sentence.isEmpty())
                 .toList();
     }

@@ -22,7 +22,6 @@ import io.metroon.node.disk.DiskRoom;
 import io.metroon.node.disk.NodeDisks;
 import io.vertx.core.Future;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,6 +30,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
@@ -51,6 +51,9 @@ final class NodeChunks implements ContentStore {
     /** A thread that has just got a bucket's former client may still begin a transfer with it. */
     private static final long RETIRED_NANOS_MIN = TimeUnit.SECONDS.toNanos(1);
 
+    /** For so long after a change of the endpoint, a chunk that the new one lacks is read from the former. */
+    private static final long FORMER_READS_NANOS = TimeUnit.MINUTES.toNanos(10);
+
     private final NodeConfig config;
     private final OwnReplica replica;
     private final Namespace namespace;
@@ -64,8 +67,8 @@ final class NodeChunks implements ContentStore {
     /** One thread, so that the chunks that are stored again take the heap of one. */
     private final ExecutorService confirmations = Executors.newSingleThreadExecutor(Transfers.threads("confirm"));
 
-    /** The clients with former parameters, until their transfers have ended. Guarded by this. */
-    private final List<Retired> retired = new ArrayList<>();
+    /** The clients with former parameters, the newest first, until their transfers have ended. Changed under this. */
+    private final List<Retired> retired = new CopyOnWriteArrayList<>();
 
     private final CountDownLatch adoptionTried = new CountDownLatch(1);
     private volatile Opened opened;
@@ -87,6 +90,7 @@ final class NodeChunks implements ContentStore {
         }
     }
 
+    /** A former client, which gets no new reads from {@code sinceNanos} on. */
     private record Retired(SharedStore bucket, long sinceNanos) {}
 
     /**
@@ -166,13 +170,16 @@ final class NodeChunks implements ContentStore {
         if (!next.equals(old.placement) || !old.failure.isEmpty()) {
             boolean sameBucket = next.location().equals(old.placement.location());
             boolean switched = !sameBucket || next.isInBucket() != old.placement.isInBucket();
-            if (switched) {
+            if (switched && (old.placement.kind() != Placement.Kind.BUCKET || next.kind() != Placement.Kind.BUCKET)) {
                 diskMayHaveChunks = true;
             }
-            opened = open(next, sameBucket ? old.bucket : null, old.switches + (switched ? 1 : 0));
+            // First, so that a read that misses at the new endpoint finds the former.
             if (!sameBucket && old.bucket != null) {
-                retired.add(new Retired(old.bucket, System.nanoTime()));
+                boolean mayHaveMore = old.placement.isInBucket()
+                        && Placement.changesEndpoint(old.placement.location(), next.location());
+                retired.add(0, new Retired(old.bucket, System.nanoTime() + (mayHaveMore ? FORMER_READS_NANOS : 0)));
             }
+            opened = open(next, sameBucket ? old.bucket : null, old.switches + (switched ? 1 : 0));
         }
         return next;
     }
@@ -377,10 +384,19 @@ final class NodeChunks implements ContentStore {
                     if (cached == null) {
                         return inBucket ? CompletableFuture.failedFuture(opened.unusable()) : onDisks;
                     }
-                    CompletionStage<byte[]> moved = cached.read(chunk, offset, length);
+                    CompletionStage<byte[]> moved = readAtEitherEndpoint(cached, chunk, offset, length);
                     return Transfers.failure(failure).isLoss() ? moved : moved.exceptionallyCompose(absent -> onDisks);
                 },
                 blocking);
+    }
+
+    private CompletionStage<byte[]> readAtEitherEndpoint(ChunkCache cached, Chunk chunk, int offset, int length) {
+        CompletionStage<byte[]> present = cached.read(chunk, offset, length);
+        return present.exceptionallyCompose(failure -> retired.stream()
+                .filter(former -> Transfers.failure(failure).isLoss() && System.nanoTime() - former.sinceNanos < 0)
+                .findFirst()
+                .map(former -> former.bucket.read(chunk, offset, length))
+                .orElse(present));
     }
 
     private static <T> CompletionStage<T> unwrapped(CompletionStage<T> stage) {

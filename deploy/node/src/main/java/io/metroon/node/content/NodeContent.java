@@ -65,6 +65,7 @@ public final class NodeContent {
     private final ChunkRepair repair;
     private final FullDiskRelief relief;
     private final Mover mover;
+    private final FormerEndpoint former;
     private final BucketControl bucket;
     private final SignOfLife sign;
     private final KeyDuties encryption;
@@ -132,6 +133,7 @@ public final class NodeContent {
 
         BucketPeers peers = new BucketPeers(vertx, keys, replica::members);
         mover = new Mover(config.node(), store, peers, holdings, sweepMillis);
+        former = new FormerEndpoint(directory.formerEndpoint(), replica, store, peers, holdings);
         secrets = new S3SecretCheck(store.keys(), peers, s3Secret);
         bucket = new BucketControl(
                 replica,
@@ -140,6 +142,7 @@ public final class NodeContent {
                 peers,
                 holdings,
                 mover,
+                former,
                 locked,
                 secrets,
                 sweepMillis,
@@ -199,6 +202,7 @@ public final class NodeContent {
         duties.repeat("sweep", 0, () -> maintain(tickMillis));
         duties.repeat("count", tickMillis, this::count);
         duties.repeat("declaration", 0, () -> declare(tickMillis));
+        duties.repeat("copy from the former endpoint", tickMillis, former::round);
         duties.repeat("change of keys", tickMillis, encryption::declare);
         duties.repeat("search for plain chunks", tickMillis, encryption::encryptBucket);
         if (config.archive() != null && config.s3() != null && config.s3().keyFile() != null) {
@@ -257,12 +261,13 @@ public final class NodeContent {
         }
     }
 
-    private void count() {
+    private void count() throws IOException {
         store.follow();
         store.closeRetired();
         holdings.readRestoreMark();
         store.cache().ifPresent(ChunkCache::trim);
         count.round();
+        former.readFile();
     }
 
     /** Brings this node's settings into the log. */

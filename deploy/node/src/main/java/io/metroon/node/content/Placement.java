@@ -8,10 +8,14 @@ import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * Where a node stores chunks. The log names the place. A node's settings say how to reach it, and never override it.
@@ -97,6 +101,18 @@ record Placement(Kind kind, String location, String logged, String disagreement)
 
     static boolean isSamePlace(String one, String other) {
         return SharedStore.place(one).equals(SharedStore.place(other));
+    }
+
+    /** Whether there are two URLs, and they name different endpoints. */
+    static boolean changesEndpoint(String from, String to) {
+        return !from.isEmpty() && !to.isEmpty() && !endpoint(from).equals(endpoint(to));
+    }
+
+    private static List<String> endpoint(String location) {
+        return Stream.of(location.split("[?&]", -1))
+                .filter(parameter -> parameter.startsWith("endpoint="))
+                .map(parameter -> URLDecoder.decode(parameter, StandardCharsets.UTF_8))
+                .toList();
     }
 
     boolean isOnDisks() {

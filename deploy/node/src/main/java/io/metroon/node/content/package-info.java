@@ -8,7 +8,8 @@
  *   <li>On disks: {@code EmbeddedContentStore} stores them on a majority. {@code Backlog} knows what this disk lacks, and {@code ChunkRepair}
  *       fetches that. {@code LossInquiry} finds what no member has, and {@code LostChunks} records it.
  *   <li>Before an operator relies on them: {@code CopyCensus} counts copies for fsck, and {@code DepartureCensus} for a member that leaves.
- *   <li>In a bucket: {@code BucketControl} begins its use, and {@code Mover} empties the disk into it.
+ *   <li>In a bucket: {@code BucketControl} begins its use, and {@code Mover} empties the disk into it. {@code FormerEndpoint} copies
+ *       what a change of the endpoint has left behind.
  * </ul>
  */
 @NullMarked
