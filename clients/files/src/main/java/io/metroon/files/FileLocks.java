@@ -47,6 +47,11 @@ final class FileLocks {
         return owners.put(owner, asked) == null ? () -> owners.remove(owner, asked) : () -> {};
     }
 
+    /** Returns whether an owner is noted. It then stays so despite a refusal, since it may have locks from before a close. */
+    boolean keepNoted(Owner owner) {
+        return owners.computeIfPresent(owner, (same, last) -> new Asked(last.through)) != null;
+    }
+
     @Nullable OpenFile openOf(Owner owner) {
         Asked last = owners.get(owner);
         return last == null ? null : last.through;

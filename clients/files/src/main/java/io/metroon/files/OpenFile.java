@@ -919,31 +919,26 @@ public final class OpenFile implements AutoCloseable {
     /** Repeats the unlocks until they are answered. A close alone leaves the locks while this client has another handle of the file. */
     private CompletableFuture<Outcome> sendClose(OpenHandle held, List<FileLocks.Owner> owners) {
         // An owner that has asked again meanwhile releases these locks with its new ones.
-        List<Operation> all = Stream.concat(
-                        owners.stream()
-                                .filter(owner -> file.locks.openOf(owner) == null)
-                                .map(owner -> held.lock(everything(owner))),
-                        Stream.of(held.close()))
+        List<FileLocks.Owner> left =
+                owners.stream().filter(owner -> !file.locks.keepNoted(owner)).toList();
+        boolean closes = left.size() <= RELEASES_MAX;
+        List<Operation> next = Stream.concat(
+                        left.stream().limit(RELEASES_MAX).map(owner -> held.lock(everything(owner))),
+                        closes ? Stream.of(held.close()) : Stream.empty())
                 .toList();
-        CompletableFuture<List<Outcome>> answered = CompletableFuture.completedFuture(List.of());
-        for (int from = 0; from < all.size(); from += RELEASES_MAX) {
-            List<Operation> part = all.subList(from, Math.min(all.size(), from + RELEASES_MAX));
-            answered = answered.thenCombine(
-                    sendLock(part, file.queue::barrier),
-                    (earlier, later) ->
-                            Stream.concat(earlier.stream(), later.stream()).toList());
-        }
-        return answered.thenApply(outcomes -> {
+        return sendLock(next, file.queue::barrier).thenCompose(outcomes -> {
             Outcome outcome = outcomes.get(outcomes.size() - 1);
-            if (all.size() > 1 && outcomes.stream().anyMatch(files.leases::mustRepeat)) {
+            if (next.size() > 1 && files.leases.mustRepeat(outcome)) {
                 files.repeatSoon(() -> {
-                    CompletableFuture<Outcome> unused = sendClose(held, owners);
+                    CompletableFuture<Outcome> unused = sendClose(held, left);
                 });
+            } else if (!closes) {
+                return sendClose(held, left.subList(RELEASES_MAX, left.size()));
             } else {
                 files.leases.closed(held, outcome);
                 files.closed(file, this);
             }
-            return outcome;
+            return CompletableFuture.completedFuture(outcome);
         });
     }
 

@@ -1124,6 +1124,32 @@ class OpenFilesTest {
         }
     }
 
+    /** The repetition of the close leaves the locks to the owner's next unlock. */
+    @Test
+    @Tag("full")
+    void anOwnerThatIsRefused_whileItsCloseIsRepeated_stillReleasesItsOldLock() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)));
+                OpenFile stays = impatient.open(A, CREATE)) {
+            stays.lock(new RangeLock(2, false, RangeLock.Type.EXCLUSIVE, 10, 10, 0));
+            OpenFile file = impatient.open(A, OpenOptions.READ_WRITE);
+            file.lock(new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, 0, 0, 0));
+            relay.losesRequests = true;
+            file.close();
+            relay.losesRequests = false;
+            relay.holdChanges();
+            CompletableFuture<Boolean> asked = CompletableFuture.supplyAsync(
+                    () -> stays.tryLock(new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, 10, 10, 0)));
+            eventually(relay::holds);
+            impatient.tick();
+            relay.release();
+            assertThat(asked.join()).isFalse();
+
+            stays.unlockAll(1, false);
+
+            assertThat(stays.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isTrue();
+        }
+    }
+
     /** As that of a program that is killed in an outage. */
     @Test
     @Tag("full")
