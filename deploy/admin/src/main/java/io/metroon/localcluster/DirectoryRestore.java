@@ -93,13 +93,13 @@ public final class DirectoryRestore {
         if (cluster.exists(to)) {
             throw LocalClusterException.refused("EEXIST", to + " exists: move it away, or restore beside it with --to");
         }
-        MetroonPath staging = to.parent().resolve(stagingPrefix(to.parent()) + "restoring-" + UUID.randomUUID());
-        MetroonPath copy = staging.resolve(to.name());
+        String stagingName = stagingPrefix(to.parent()) + "restoring-" + UUID.randomUUID();
         try {
             FilePath source = new FilePath(
                     from.names().stream().map(name -> Name.of(name.toBytes())).toList());
             Stat top = past.stat(source);
-            long inode = createClosed(staging);
+            MetroonPath staging = createClosed(to.parent().resolve(stagingName));
+            MetroonPath copy = staging.resolve(to.name());
             try {
                 dropInherited(staging);
                 copy(source, top, copy);
@@ -107,7 +107,7 @@ public final class DirectoryRestore {
                 move(source, top, copy, to);
             } catch (RuntimeException failure) {
                 try {
-                    discard(staging, inode);
+                    discard(staging);
                 } catch (RuntimeException left) {
                     failure.addSuppressed(left);
                 }
@@ -121,11 +121,11 @@ public final class DirectoryRestore {
         return new Copied(entries, properties, objects, withheld, uploads);
     }
 
-    /** In the trash it could push out what somebody needs. By its inode, since another user may have put something else at its path. */
-    private void discard(MetroonPath staging, long inode) {
-        cluster.delete(staging.ofInode(inode), true);
+    /** In the trash it could push out what somebody needs. */
+    private void discard(MetroonPath staging) {
+        cluster.delete(staging, true);
         cluster.trash().list().stream()
-                .filter(item -> item.path().names().equals(staging.names()))
+                .filter(item -> staging.anchor() != null && item.path().names().equals(staging.names()))
                 .forEach(item -> cluster.trash().remove(item.id()));
     }
 
@@ -147,11 +147,22 @@ public final class DirectoryRestore {
         }
     }
 
-    /** Returns its inode. */
-    private long createClosed(MetroonPath directory) {
-        return cluster.execute(Operation.Create.directory(directory).with(CLOSED))
-                .entry()
-                .inode();
+    /** Returns a path that leads only to this directory: whoever may write beside it can put a symlink in its place. */
+    private MetroonPath createClosed(MetroonPath directory) {
+        MetroonPath anchored = directory.ofInode(
+                cluster.execute(Operation.Create.directory(directory).with(CLOSED))
+                        .entry()
+                        .inode());
+        try {
+            cluster.stat(anchored);
+            return anchored;
+        } catch (io.metroon.client.RefusedException refused) {
+            if (!refused.is(ErrorCode.EINVAL)) {
+                throw refused;
+            }
+            // A cluster below feature level 11 knows no anchors.
+            return directory;
+        }
     }
 
     /** Else the copies would get access control lists that the originals did not have. */
@@ -173,14 +184,14 @@ public final class DirectoryRestore {
                 throw refused;
             }
         }
-        createClosed(to);
-        dropInherited(to);
+        MetroonPath made = createClosed(to);
+        dropInherited(made);
         forEachEntry(source, entry -> {
             Octets name = Octets.of(entry.name().toBytes());
             if (entry.stat().type() == EntryType.DIRECTORY) {
-                move(source.child(entry.name()), entry.stat(), from.resolve(name), to.resolve(name));
+                move(source.child(entry.name()), entry.stat(), from.resolve(name), made.resolve(name));
             } else {
-                MetroonPath target = to.resolve(name);
+                MetroonPath target = made.resolve(name);
                 add(
                         new Operation.Rename(from.resolve(name), target, RenameMode.NOREPLACE),
                         target.encoded().length());
@@ -189,7 +200,7 @@ public final class DirectoryRestore {
         // The directory opens only if no rename has failed.
         send();
         cluster.delete(from);
-        copyAttributes(stat, to);
+        copyAttributes(stat, made);
         send();
     }
 

@@ -167,6 +167,7 @@ class ArchiveCommandsTest {
                 chunk = files.filter(Files::isRegularFile).findFirst().orElseThrow();
             }
             List<String> before = describe(fs, "/p");
+            byte[] sound = Files.readAllBytes(chunk);
             Files.writeString(chunk, "rot");
 
             assertThat(run("restore", archive, "--path", "/p", "--to", "/q")).contains("is damaged");
@@ -197,14 +198,15 @@ class ArchiveCommandsTest {
             daemons.execute(misled);
             await().atMost(TIMEOUT).until(() -> !fs.list("/home").entries().isEmpty());
             String replaced = "/home/" + fs.list("/home").entries().get(0).name();
+            await().atMost(TIMEOUT).until(() -> fs.exists(replaced + "/q/z"));
+            fs.createDirectories("/victim/q");
+            fs.putContent("/victim/q/z", "kept");
             fs.rename(replaced, "/home/away");
-            fs.createSymlink(replaced, "/p");
-            daemons.execute(new FutureTask<>(() -> Files.writeString(chunk, "rot")));
+            fs.createSymlink(replaced, "/victim");
+            daemons.execute(new FutureTask<>(() -> Files.write(chunk, sound)));
 
             assertThat(misled.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).doesNotStartWith("0 ");
-            assertThat(fs.list("/p").entries().stream()
-                            .map(entry -> entry.name().toString()))
-                    .contains("a", "z");
+            assertThat(fs.stat("/victim/q/z").size()).isEqualTo("kept".length());
         }
     }
 
