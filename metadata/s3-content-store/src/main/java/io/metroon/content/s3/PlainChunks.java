@@ -12,13 +12,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
-/** Encrypts the chunks from before there were keys. The bucket is the only record of progress, so a restart loses none. Blocks. */
+/**
+ * Encrypts the chunks from before there were keys. The bucket is the only record of progress, so a restart loses none. Blocks.
+ *
+ * @param givenUpAt the name at which the last search has given up; else empty. The next begins there, or the same objects would end each
+ */
 record PlainChunks(
         Bucket bucket,
         BucketChunks chunks,
         BucketOwnership ownership,
         Deletions deletions,
-        UnreadableChunks unreadable) {
+        UnreadableChunks unreadable,
+        AtomicReference<String> givenUpAt) {
+    PlainChunks(
+            Bucket bucket,
+            BucketChunks chunks,
+            BucketOwnership ownership,
+            Deletions deletions,
+            UnreadableChunks unreadable) {
+        this(bucket, chunks, ownership, deletions, unreadable, new AtomicReference<>(""));
+    }
+
     /** A restored cluster that joins meanwhile gets the keys, so this only has to notice one that takes over. */
     private static final int CHUNKS_PER_CHECK = 512;
 
@@ -29,18 +43,23 @@ record PlainChunks(
     void encryptAll(Keyring keys, ContentStore.Holdings holdings, LongConsumer progress) throws ContentStoreException {
         AtomicLong left = new AtomicLong();
         AtomicLong leftInARow = new AtomicLong();
-        AtomicReference<String> reason = new AtomicReference<>();
+        AtomicReference<String> reason = new AtomicReference<>("those that the last search has tried");
+        String first = String.valueOf(givenUpAt.getAndSet(""));
         try (Transfers transfers = Transfers.ofChunks()) {
             long found = 0;
             for (Listing all = bucket.list(""); all.hasNext(); ) {
                 Chunk chunk = chunks.plain().named(all.next()).orElse(null);
-                if (chunk != null) {
+                if (chunk != null && chunk.name().compareTo(first) < 0) {
+                    left.incrementAndGet();
+                } else if (chunk != null) {
                     require(holdings.leads(), "this node no longer leads");
                     require(
                             found++ % CHUNKS_PER_CHECK != 0 || ownership.check(),
                             "another cluster may need them, until \"metroon space take-over\"");
+                    boolean givesUp = leftInARow.get() >= LEFT_IN_A_ROW_MAX;
+                    givenUpAt.set(givesUp ? chunk.name() : "");
                     require(
-                            leftInARow.get() < LEFT_IN_A_ROW_MAX,
+                            !givesUp,
                             "the search ended after " + LEFT_IN_A_ROW_MAX + " in a row were left, such as " + reason);
                     transfers.start(() -> encrypt(chunk, keys, holdings)
                             .ifPresentOrElse(

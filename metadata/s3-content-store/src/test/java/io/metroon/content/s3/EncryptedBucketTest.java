@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -247,6 +248,25 @@ class EncryptedBucketTest implements KeySource {
 
             assertThat(link.ofChunks("GET")).isBetween(200L, 250L);
         }
+    }
+
+    @Test
+    void manyDamagedObjectsInARow_keepTheOthersPlainOnlyForOneSearch() throws IOException {
+        for (int deadline = 1; deadline <= 300; deadline++) {
+            Chunk chunk = new Chunk(Hashes.of(new byte[1]), 1, deadline);
+            byte[] bytes = {(byte) (deadline < 300 ? 1 : 0)};
+            s3.write(PREFIX + LackingChunks.name(chunk), ChunkFormat.encode(chunk, bytes));
+            holdings.hold(chunk);
+        }
+        known = Optional.of(ring.withPlainChunks(true));
+        List<Long> encrypted = new CopyOnWriteArrayList<>();
+
+        for (int search = 0; search < 3; search++) {
+            assertThatThrownBy(() -> store.encryptPlain(ring, holdings, encrypted::add))
+                    .hasMessageContaining("left");
+        }
+
+        assertThat(encrypted).hasSize(1);
     }
 
     @Test
