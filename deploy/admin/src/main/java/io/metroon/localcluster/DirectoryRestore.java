@@ -149,20 +149,11 @@ public final class DirectoryRestore {
 
     /** Returns a path that leads only to this directory: whoever may write beside it can put a symlink in its place. */
     private MetroonPath createClosed(MetroonPath directory) {
-        MetroonPath anchored = directory.ofInode(
-                cluster.execute(Operation.Create.directory(directory).with(CLOSED))
-                        .entry()
-                        .inode());
-        try {
-            cluster.stat(anchored);
-            return anchored;
-        } catch (io.metroon.client.RefusedException refused) {
-            if (!refused.is(ErrorCode.EINVAL)) {
-                throw refused;
-            }
-            // A cluster below feature level 11 knows no anchors.
-            return directory;
-        }
+        long inode = cluster.execute(Operation.Create.directory(directory).with(CLOSED))
+                .entry()
+                .inode();
+        // Nodes list "anchors" also at a feature level that refuses them.
+        return cluster.features().contains("anchor-rights") ? directory.ofInode(inode) : directory;
     }
 
     /** Else the copies would get access control lists that the originals did not have. */
