@@ -52,6 +52,7 @@ public final class DirectoryRestore {
     private final ArchivedState state;
     private final StateReader past;
     private final BlockingMetroonClient cluster;
+    private final Consumer<String> warnings;
     private final List<Operation> batch = new ArrayList<>();
 
     /** The first copy of each file with several names. */
@@ -77,8 +78,13 @@ public final class DirectoryRestore {
      */
     public record Copied(long entries, long propertiesLeftOut, long objectsLeftOut, long closed, long uploadsLeftOut) {}
 
-    /** Only a superuser's client can give entries their former owners. */
-    public DirectoryRestore(ArchivedState state, BlockingMetroonClient cluster) {
+    /**
+     * Only a superuser's client can give entries their former owners.
+     *
+     * @param warnings is told what a failed restore has left behind
+     */
+    public DirectoryRestore(ArchivedState state, BlockingMetroonClient cluster, Consumer<String> warnings) {
+        this.warnings = warnings;
         this.state = state;
         this.past = state.reader();
         this.cluster = cluster;
@@ -109,7 +115,8 @@ public final class DirectoryRestore {
                 try {
                     discard(staging);
                 } catch (RuntimeException left) {
-                    failure.addSuppressed(left);
+                    warnings.accept("The unfinished copy " + staging + " may be left, in its place or in the trash: "
+                            + left.getMessage());
                 }
                 throw failure;
             }
@@ -121,7 +128,7 @@ public final class DirectoryRestore {
         return new Copied(entries, properties, objects, withheld, uploads);
     }
 
-    /** In the trash it could push out what somebody needs. */
+    /** In the trash it could push out what somebody needs. Without an anchor it stays there, since it may be another's tree. */
     private void discard(MetroonPath staging) {
         cluster.delete(staging, true);
         cluster.trash().list().stream()

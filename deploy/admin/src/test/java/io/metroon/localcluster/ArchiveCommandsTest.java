@@ -189,7 +189,7 @@ class ArchiveCommandsTest {
 
             assertThat(restore.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                     .doesNotStartWith("0 ")
-                    .contains("is damaged");
+                    .contains("is damaged", "The unfinished copy " + staging + " may be left");
 
             // Whoever may write beside the target can put something else in the place of that directory.
             fs.createDirectory("/home");

@@ -117,7 +117,7 @@ public final class RestoreCommand extends LocalCommand {
     void run(Output out) throws IOException, LocalClusterException {
         requireOneTarget();
         boolean isArchive = source.contains("://") || Files.isDirectory(PathArguments.local(source));
-        out.result(new Report.Lines("done", isArchive ? fromArchive() : fromFile(out)));
+        out.result(new Report.Lines("done", isArchive ? fromArchive(out) : fromFile(out)));
     }
 
     private void requireOneTarget() throws LocalClusterException {
@@ -154,7 +154,7 @@ public final class RestoreCommand extends LocalCommand {
         }
     }
 
-    private List<String> fromArchive() throws IOException, LocalClusterException {
+    private List<String> fromArchive(Output out) throws IOException, LocalClusterException {
         try (Archive archive = identity.archive(source)) {
             History history = History.of(archive, historyNumber);
             try (ArchivedState state = ArchivedState.of(history, revision(history), identity.identities())) {
@@ -163,7 +163,7 @@ public final class RestoreCommand extends LocalCommand {
                                 ? restore(
                                         state.restore(withoutContent, incomplete),
                                         state.secret().filter(bytes -> !secret.isGiven()))
-                                : copy(state.reaching(bucket), path));
+                                : copy(state.reaching(bucket), path, out));
                 if (path == null
                         && !secret.isGiven()
                         && state.keys().isPresent()
@@ -190,10 +190,11 @@ public final class RestoreCommand extends LocalCommand {
         }
     }
 
-    private List<String> copy(ArchivedState state, MetroonPath from) throws LocalClusterException {
+    private List<String> copy(ArchivedState state, MetroonPath from, Output out) throws LocalClusterException {
         MetroonPath target = to == null ? from : to;
         try (MetroonClient client = cluster.bulk().discovery(false).build()) {
-            DirectoryRestore.Copied copied = new DirectoryRestore(state, client.blocking()).copy(from, target);
+            DirectoryRestore.Copied copied =
+                    new DirectoryRestore(state, client.blocking(), out::progress).copy(from, target);
             List<String> lines = new ArrayList<>(List.of("Restored " + from + " of revision "
                     + state.header().revision() + " to " + target + ", " + entries(copied.entries())));
             if (copied.propertiesLeftOut() > 0) {
