@@ -5,10 +5,13 @@ import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +32,8 @@ public final class BucketSweep {
     private final long sweepMillis;
     private final long partMillis;
     private final AtomicLongArray missing = new AtomicLongArray(PARTS);
-    private volatile @Nullable Path file;
+    private @Nullable Path file;
+    private Consumer<String> warnings = unheard -> {};
     private long checkedMillis;
     private long comparedSlot;
     private int lastRepeated;
@@ -41,16 +45,25 @@ public final class BucketSweep {
         lastRepeated = (int) (comparedSlot % PARTS);
     }
 
-    /** Takes the counts from a file, and keeps them there from now on. Call it before the first comparison. */
-    public void keepIn(Path counts) {
+    /**
+     * Takes the counts from a file, and keeps them there from now on. Call it before the first comparison.
+     *
+     * @param warnings is told if the file fails. The comparisons go on without it
+     */
+    public synchronized void keepIn(Path counts, Consumer<String> warnings) {
         file = counts;
+        this.warnings = warnings;
         try {
             ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(counts));
-            for (int part = 0; part < PARTS && bytes.capacity() == PARTS * Long.BYTES; part++) {
-                missing.set(part, Math.max(0, bytes.getLong()));
+            if (bytes.capacity() != PARTS * Long.BYTES) {
+                throw new IOException("it has " + bytes.capacity() + " bytes");
             }
-        } catch (IOException none) {
-            // Later comparisons find what is missing.
+            IntStream.range(0, PARTS).forEach(part -> missing.set(part, Math.max(0, bytes.getLong())));
+        } catch (NoSuchFileException none) {
+            // No chunk has been missed yet.
+        } catch (IOException e) {
+            warnings.accept("the counts of lost objects in " + counts + " can't be read (" + e
+                    + "); \"metroon fsck\" finds such objects");
         }
     }
 
@@ -102,9 +115,11 @@ public final class BucketSweep {
             ByteBuffer bytes = ByteBuffer.allocate(PARTS * Long.BYTES);
             IntStream.range(0, PARTS).mapToLong(missing::get).forEach(bytes::putLong);
             try {
-                Files.write(counts, bytes.array());
-            } catch (IOException fullOrFailed) {
-                // The count then lasts until a restart.
+                // In place, which needs no room on a full disk.
+                Files.write(counts, bytes.array(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            } catch (IOException e) {
+                warnings.accept("the counts of lost objects can't be written to " + counts + " (" + e
+                        + "), so a restart will forget them");
             }
         }
     }

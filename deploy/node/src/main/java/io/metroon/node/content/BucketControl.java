@@ -34,6 +34,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 
 /** Begins the use of a bucket, runs its maintenance, and takes the operator's commands. Thread-safe. */
 final class BucketControl implements SpaceAdmin {
@@ -92,7 +93,7 @@ final class BucketControl implements SpaceAdmin {
         this.counted = counted;
         sweepNanos = TimeUnit.MILLISECONDS.toNanos(sweepMillis);
         sweep = new BucketSweep(sweepMillis, System.currentTimeMillis());
-        sweep.keepIn(missingCounts);
+        sweep.keepIn(missingCounts, LoggerFactory.getLogger(BucketControl.class)::warn);
     }
 
     /** Moves chunks, and sends the requests that are due. For one thread. Blocks. */

@@ -12,39 +12,43 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongConsumer;
 
-/**
- * Encrypts the chunks from before there were keys. The bucket is the only record of progress, so a restart loses none. Blocks.
- *
- * @param givenUpAt the name at which the last search has given up; else empty. The next begins there, or the same objects would end each
- */
-record PlainChunks(
-        Bucket bucket,
-        BucketChunks chunks,
-        BucketOwnership ownership,
-        Deletions deletions,
-        UnreadableChunks unreadable,
-        AtomicReference<String> givenUpAt) {
-    PlainChunks(
-            Bucket bucket,
-            BucketChunks chunks,
-            BucketOwnership ownership,
-            Deletions deletions,
-            UnreadableChunks unreadable) {
-        this(bucket, chunks, ownership, deletions, unreadable, new AtomicReference<>(""));
-    }
-
+/** Encrypts the chunks from before there were keys. The bucket is the only record of progress, so a restart loses none. Blocks. */
+final class PlainChunks {
     /** A restored cluster that joins meanwhile gets the keys, so this only has to notice one that takes over. */
     private static final int CHUNKS_PER_CHECK = 512;
 
     /** If so many in a row stay plain, the rest would too, and trying could download the whole bucket. */
     private static final int LEFT_IN_A_ROW_MAX = 200;
 
+    private final Bucket bucket;
+    private final BucketChunks chunks;
+    private final BucketOwnership ownership;
+    private final Deletions deletions;
+    private final UnreadableChunks unreadable;
+
+    /** The name at which the last search has given up; else empty. The next begins there, or the same objects would end each. */
+    private volatile String givenUpAt = "";
+
+    PlainChunks(
+            Bucket bucket,
+            BucketChunks chunks,
+            BucketOwnership ownership,
+            Deletions deletions,
+            UnreadableChunks unreadable) {
+        this.bucket = bucket;
+        this.chunks = chunks;
+        this.ownership = ownership;
+        this.deletions = deletions;
+        this.unreadable = unreadable;
+    }
+
     /** See {@link SharedStore#encryptPlain}. */
     void encryptAll(Keyring keys, ContentStore.Holdings holdings, LongConsumer progress) throws ContentStoreException {
         AtomicLong left = new AtomicLong();
         AtomicLong leftInARow = new AtomicLong();
         AtomicReference<String> reason = new AtomicReference<>("those that the last search has tried");
-        String first = String.valueOf(givenUpAt.getAndSet(""));
+        String first = givenUpAt;
+        givenUpAt = "";
         try (Transfers transfers = Transfers.ofChunks()) {
             long found = 0;
             for (Listing all = bucket.list(""); all.hasNext(); ) {
@@ -57,7 +61,7 @@ record PlainChunks(
                             found++ % CHUNKS_PER_CHECK != 0 || ownership.check(),
                             "another cluster may need them, until \"metroon space take-over\"");
                     boolean givesUp = leftInARow.get() >= LEFT_IN_A_ROW_MAX;
-                    givenUpAt.set(givesUp ? chunk.name() : "");
+                    givenUpAt = givesUp ? chunk.name() : "";
                     require(
                             !givesUp,
                             "the search ended after " + LEFT_IN_A_ROW_MAX + " in a row were left, such as " + reason);

@@ -22,6 +22,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -166,6 +167,26 @@ class FarBucketTest {
         stored(10);
         sweep.round(store, holdings, false, (part + 258) * hour);
         assertThat(sweep.missing()).isZero();
+    }
+
+    @Test
+    void countsThatCannotBeReadOrWritten_areReported(@TempDir Path directory) throws IOException {
+        Path counts = directory.resolve("counts");
+        List<String> warnings = new ArrayList<>();
+        BucketSweep sweep = new BucketSweep(60_000, 0);
+        sweep.keepIn(counts, warnings::add);
+        assertThat(warnings).isEmpty();
+
+        Files.write(counts, new byte[8]);
+        sweep.keepIn(counts, warnings::add);
+        assertThat(warnings).singleElement().asString().contains("can't be read", "8 bytes");
+
+        Files.delete(counts);
+        Files.createDirectory(counts);
+        holdings.hold(new Chunk(new byte[Chunk.HASH_BYTES], 1, 1));
+        sweep.compare(store, 0, holdings);
+        assertThat(sweep.missing()).isOne();
+        assertThat(warnings).last().asString().contains("can't be written");
     }
 
     @Test
