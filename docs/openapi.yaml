@@ -2687,7 +2687,7 @@ components:
                 $ref: "#/components/schemas/Stat"
               unlisted:
                 type: boolean
-                description: The directory came with its entries, which are not sent one by one; or its access control list may have changed which of them the user sees
+                description: The directory came with its entries, which are not sent one by one; or its new rights may have changed which of them the user sees
     EntryType:
       type: string
       description: A special file is a `file` with the member `special`

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param to the path after the change
  * @param parent inode of the directory that {@code to} is in; 0 for the root directory, and without {@code to}
  * @param stat the entry after the change, or before its deletion, without extended attributes and layout
- * @param unlisted whether it is a directory that came with its entries, which are not told one by one, or one whose access control list may
+ * @param unlisted whether it is a directory that came with its entries, which are not told one by one, or one whose new rights may
  *     have changed which of them this user sees: list it
  */
 public record Change(

@@ -74,7 +74,7 @@ final class ChangeStreams {
         if (ended) {
             return false;
         }
-        streams.get(added++ % PARTS).add(stream);
+        streams.get(Math.floorMod(added++, PARTS)).add(stream);
         open++;
         if (timer < 0) {
             timer = vertx.setPeriodic(tickMillis, id -> tick());

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param to its path after the change
  * @param parent inode of the directory that {@code to} is in; 0 for the root directory, and without {@code to}
  * @param stat its attributes after the change, or the last ones before a deletion, without extended attributes and layout
- * @param unlisted whether it is a directory that came with its entries, which aren't told one by one; or one whose access control list may have
+ * @param unlisted whether it is a directory that came with its entries, which aren't told one by one; or one whose new rights may have
  *     changed which of them the caller is told of
  */
 public record Change(

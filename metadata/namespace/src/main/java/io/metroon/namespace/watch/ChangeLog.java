@@ -1,6 +1,10 @@
 package io.metroon.namespace.watch;
 
+import io.metroon.namespace.model.Caller;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
+import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +18,9 @@ final class ChangeLog {
     private final long bytesMax;
     /** A ring of revisions with changes: {@code size} of them from {@code first} on. */
     private LoggedRevision[] ring = new LoggedRevision[64];
+
+    /** Those of them that have changed somebody's rights, oldest first. */
+    private final Deque<LoggedRevision> withNewRights = new ArrayDeque<>();
 
     private int first;
     private int size;
@@ -32,6 +39,7 @@ final class ChangeLog {
     /** Forgets all changes up to a revision. */
     synchronized void reset(long revision) {
         ring = new LoggedRevision[64];
+        withNewRights.clear();
         first = 0;
         size = 0;
         bytes = 0;
@@ -50,7 +58,11 @@ final class ChangeLog {
             enlarge();
         }
         long heapBytes = changesBytes + rights.heapBytes() + REVISION_HEAP_BYTES;
-        ring[(first + size) % ring.length] = new LoggedRevision(revision, timeMillis, changes, rights, heapBytes);
+        LoggedRevision added = new LoggedRevision(revision, timeMillis, changes, rights, heapBytes);
+        ring[(first + size) % ring.length] = added;
+        if (!rights.isEmpty()) {
+            withNewRights.add(added);
+        }
         size++;
         bytes += heapBytes;
         while (bytes > bytesMax) {
@@ -74,6 +86,9 @@ final class ChangeLog {
         first = (first + 1) % ring.length;
         size--;
         bytes -= oldest.heapBytes();
+        if (!oldest.rights().isEmpty()) {
+            withNewRights.removeFirst();
+        }
         since = oldest.number();
     }
 
@@ -84,6 +99,19 @@ final class ChangeLog {
     /** The revision of the last log entry, which may have no changes. */
     synchronized long newest() {
         return newest;
+    }
+
+    /** The last revision after another one that has changed a caller's rights; 0 if none is known. */
+    synchronized long lastNewRights(Caller caller, long after) {
+        for (Iterator<LoggedRevision> newestFirst = withNewRights.descendingIterator(); newestFirst.hasNext(); ) {
+            LoggedRevision revision = newestFirst.next();
+            if (revision.number() <= after) {
+                break;
+            } else if (revision.rights().concern(caller)) {
+                return revision.number();
+            }
+        }
+        return 0;
     }
 
     /**

@@ -106,6 +106,11 @@ final class ChangeReader {
     Reply.Changes read(ChangeLog log, Query.GetChanges query, long newest) {
         List<Reply.Changes.Revision> told = new ArrayList<>();
         long through = query.after();
+        // The caller has today's groups, which must not show what happened before them.
+        long regrouped = caller == null || through == Query.GetChanges.NOW ? 0 : log.lastNewRights(caller, through);
+        if (regrouped > 0) {
+            return new Reply.Changes(List.of(), regrouped, true);
+        }
         long bytes = 0;
         List<LoggedRevision> slice;
         do {
@@ -155,6 +160,12 @@ final class ChangeReader {
                 && former.differInSearch(limited, change.inode());
     }
 
+    private boolean opensOrClosesItself(ChangeEvent change) {
+        FormerRights former = change.formerRights();
+        return limited != null
+                && (change.hidesRights() || (former != null && former.differInListing(limited, change.inode())));
+    }
+
     private List<Change> changes(LoggedRevision revision) {
         List<Change> changes = new ArrayList<>();
         for (ChangeEvent change : revision.changes()) {
@@ -182,7 +193,7 @@ final class ChangeReader {
             kind = Kind.DELETED;
         }
         boolean unlisted = (from == null && change.inode().isDirectory() && change.kind() != Kind.CREATED)
-                || (limited != null && change.hidesRights());
+                || opensOrClosesItself(change);
         DirectoryPath directory =
                 to == null || change.to() == null ? null : change.to().directory();
         long parent = directory == null ? 0 : directory.inode();

@@ -17,8 +17,17 @@ record FormerRights(
         Inode before, @Nullable Acl aclBefore, @Nullable Acl aclAfter) {
     /** Whether somebody who is no superuser has gained or lost the right to search the directory. */
     boolean differInSearch(Caller caller, Inode after) {
-        return Permissions.grants(caller, before, aclBefore, Permissions.SEARCH)
-                != Permissions.grants(caller, after, aclAfter, Permissions.SEARCH);
+        return differIn(Permissions.SEARCH, caller, after);
+    }
+
+    /** The same for either right that it takes to be told of its entries. */
+    boolean differInListing(Caller caller, Inode after) {
+        return differInSearch(caller, after) || differIn(Permissions.READ, caller, after);
+    }
+
+    private boolean differIn(int right, Caller caller, Inode after) {
+        return Permissions.grants(caller, before, aclBefore, right)
+                != Permissions.grants(caller, after, aclAfter, right);
     }
 
     int heapBytes() {

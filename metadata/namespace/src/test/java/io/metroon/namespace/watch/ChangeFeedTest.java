@@ -272,8 +272,10 @@ class ChangeFeedTest {
                 .containsExactly(
                         "created null /open/f",
                         "deleted /open/f null",
-                        "updated /secret /secret",
+                        "updated /secret /secret unlisted",
                         "created null /secret/h");
+        assertThat(heardBy(ADA, "/", change("/secret", mode(0775)), change("/secret", mode(0771))))
+                .containsExactly("updated /secret /secret", "updated /secret /secret unlisted");
         assertThat(heardBy(ROOT, "/", change("/secret", mode(0)), file("/secret/i")))
                 .containsExactly("updated /secret /secret", "created null /secret/i");
     }
@@ -339,6 +341,23 @@ class ChangeFeedTest {
         putUser("ada", false, "other");
         long changed = tester.namespace.revision();
         tester.must(new Command.As(ROOT, directory("/d/later")));
+
+        assertThat(tester.ask(new Query.As(new Caller("ada", List.of()), since)))
+                .isEqualTo(new Reply.Changes(List.of(), changed, true));
+    }
+
+    @Test
+    void newRights_showNoChangeFromBeforeThem() {
+        tester.must(Tester.create("/secret", EntryType.DIRECTORY, mode(0700)));
+        List.of(Caller.ROOT, "ada").forEach(name -> putUser(name, true, "staff"));
+        Query since = new Query.GetChanges(path("/"), tester.namespace.revision());
+        tester.must(new Command.As(ROOT, file("/secret/f")));
+        setSuperusers("wheel");
+        tester.must(new Command.As(ROOT, file("/secret/g")));
+        putUser("ada", false, "other");
+        tester.must(new Command.As(ROOT, file("/secret/h")));
+        putUser("ada", false, "wheel");
+        long changed = tester.namespace.revision();
 
         assertThat(tester.ask(new Query.As(new Caller("ada", List.of()), since)))
                 .isEqualTo(new Reply.Changes(List.of(), changed, true));
