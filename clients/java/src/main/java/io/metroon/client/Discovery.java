@@ -119,8 +119,14 @@ final class Discovery {
 
     /** Behind a tunnel or a proxy, a loopback address is one of another machine. Here another cluster may have it. */
     private CompletableFuture<Boolean> isUsable(URI node, Told told) {
-        if (!LOOPBACK.matcher(String.valueOf(node.getHost())).matches()
-                || endpoints.known().contains(node)) {
+        if (endpoints.known().contains(node)) {
+            return CompletableFuture.completedFuture(true);
+        }
+        if ("https".equals(told.by.getScheme()) && !"https".equals(node.getScheme())) {
+            // Past a proxy that ends TLS, login and content would go in the clear.
+            return CompletableFuture.completedFuture(false);
+        }
+        if (!LOOPBACK.matcher(String.valueOf(node.getHost())).matches()) {
             return CompletableFuture.completedFuture(true);
         }
         if (!isThisMachine(told.by)) {

@@ -20,6 +20,7 @@ final class EventDelivery implements Flow.Subscription {
     private final Queue<WatchEvent> events = new ArrayDeque<>();
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private CompletableFuture<Void> taken = CompletableFuture.completedFuture(null);
+    private Runnable stop = () -> {};
     private long demand;
     private boolean running;
     private boolean cancelled;
@@ -62,6 +63,17 @@ final class EventDelivery implements Flow.Subscription {
         run();
     }
 
+    /** Has a cancel run this, in place of what was given before; at once if it is cancelled. */
+    void onCancel(Runnable action) {
+        synchronized (this) {
+            if (!cancelled) {
+                stop = action;
+                return;
+            }
+        }
+        action.run();
+    }
+
     synchronized boolean isCancelled() {
         return cancelled;
     }
@@ -83,12 +95,15 @@ final class EventDelivery implements Flow.Subscription {
     @Override
     public void cancel() {
         CompletableFuture<Void> waiting;
+        Runnable action;
         synchronized (this) {
+            action = cancelled ? () -> {} : stop;
             cancelled = true;
             events.clear();
             waiting = taken;
         }
         waiting.complete(null);
+        action.run();
     }
 
     private void run() {

@@ -97,6 +97,9 @@ interface Transport extends AutoCloseable {
          * {@link java.io.UncheckedIOException}.
          */
         CompletableFuture<Void> take(byte[] bytes);
+
+        /** Gives it a way to break the reply off while no bytes come, from any thread. */
+        default void canStopBy(Runnable stop) {}
     }
 
     /** As {@link #send}, but for so long the time limit starts again whenever the node tells another connection that it is ready. */

@@ -6,6 +6,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
+import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +38,7 @@ final class VertxDrain {
         response.exceptionHandler(drain::lose);
         response.endHandler(end -> drain.end());
         response.handler(drain::collect);
+        sink.canStopBy(() -> drain.context.runOnContext(here -> drain.stop()));
         return drain.drained.future();
     }
 
@@ -59,6 +61,14 @@ final class VertxDrain {
     private void end() {
         ended = true;
         advance();
+    }
+
+    private void stop() {
+        // After the end, the connection may serve another request.
+        if (!ended) {
+            lose(new IOException("no longer wanted"));
+            response.request().reset();
+        }
     }
 
     private void advance() {

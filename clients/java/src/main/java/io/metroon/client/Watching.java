@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
@@ -27,8 +29,13 @@ final class Watching {
     private final EventDelivery delivery;
     private final Runnable broken;
     private final long deadlineNanos;
+
+    /** The nodes that have failed for a certificate since the last stream. */
+    private final Set<URI> rejecting = new HashSet<>();
+
     private int turn = ThreadLocalRandom.current().nextInt(1 << 16);
     private int failures;
+    private long rejectedNanos;
     private boolean everConnected;
     private volatile long told;
 
@@ -37,7 +44,7 @@ final class Watching {
      *
      * @param headers of every request
      * @param attemptTimeout how long one node may take to answer
-     * @param timeout how long all nodes together may take to answer for the first time
+     * @param timeout how long all nodes together may take to answer for the first time, or refuse a certificate
      * @param inFlight whether the client is closed
      */
     record Connection(
@@ -82,7 +89,7 @@ final class Watching {
         Events events = new Events();
         Pending.whenDone(
                 connection.transport().follow(node, call, connection.attemptTimeout(), events),
-                (reply, failure) -> ended(nodes.size(), events, reply, failure));
+                (reply, failure) -> ended(node, nodes.size(), events, reply, failure));
     }
 
     /** Takes the events of one stream. */
@@ -93,6 +100,12 @@ final class Watching {
         @Override
         public void begin(HttpReply head) {
             // Whether it is a stream of events shows with the first one.
+        }
+
+        @Override
+        public void canStopBy(Runnable stop) {
+            // On a quiet path, the stream would keep its place at the node until the next sign of life.
+            delivery.onCancel(stop);
         }
 
         @Override
@@ -114,8 +127,8 @@ final class Watching {
         }
     }
 
-    private void ended(int nodes, Events events, @Nullable HttpReply reply, @Nullable Throwable failure) {
-        if (connection.inFlight().isClosed()) {
+    private void ended(URI node, int nodes, Events events, @Nullable HttpReply reply, @Nullable Throwable failure) {
+        if (delivery.isCancelled() || connection.inFlight().isClosed()) {
             end(null);
             return;
         }
@@ -133,7 +146,7 @@ final class Watching {
         }
         failures = events.begun ? 0 : failures + 1;
         connection.discovery().trouble();
-        if (!everConnected && System.nanoTime() - deadlineNanos >= 0) {
+        if (isRejected(node, nodes, events, failure) || (!everConnected && System.nanoTime() - deadlineNanos >= 0)) {
             String last = reply != null
                     ? OperationReply.of(reply).detail()
                     : failure == null
@@ -147,5 +160,21 @@ final class Watching {
             Duration pause = PAUSE_MIN.multipliedBy(1L << Math.min(failures - nodes, DOUBLINGS_MAX));
             connection.transport().schedule(pause, this::next);
         }
+    }
+
+    /** Whether this node and most others have failed for a certificate, for longer than a renewal takes. One node's trouble may pass. */
+    private boolean isRejected(URI node, int nodes, Events events, @Nullable Throwable failure) {
+        if (events.begun) {
+            rejecting.clear();
+            return false;
+        } else if (failure == null
+                || !(Pending.cause(failure) instanceof TransportFailure known)
+                || known.tls() != TransportFailure.Handshake.REJECTED) {
+            return false;
+        }
+        long now = System.nanoTime();
+        rejectedNanos = rejecting.size() > nodes / 2 ? rejectedNanos : now;
+        rejecting.add(node);
+        return now - rejectedNanos >= connection.timeout().toNanos();
     }
 }

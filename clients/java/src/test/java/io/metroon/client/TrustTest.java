@@ -3,14 +3,20 @@ package io.metroon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.certificates.Authority;
 import io.metroon.certificates.Authority.Issued;
 import io.metroon.certificates.Authority.Life;
 import io.metroon.certificates.Subject;
+import io.metroon.client.loopback.LoopbackCluster;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
+import io.vertx.core.http.HttpConnection;
+import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
+import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
@@ -26,6 +32,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -46,6 +54,7 @@ class TrustTest {
 
     private static Authority authority;
     private static Issued ofClient;
+    private static Issued ofServer;
     private static Vertx vertx;
     private static int open;
     private static int guarded;
@@ -54,30 +63,39 @@ class TrustTest {
     static void start() throws IOException {
         authority = new Authority(directory.resolve("certs"));
         Issued unused = authority.create(Life.OF_AUTHORITY);
-        Issued own =
+        ofServer =
                 authority.issue("server", Subject.server("server", "a:b", List.of("localhost")), Life.OF_CERTIFICATE);
         ofClient = authority.issue("client", Subject.client("somebody"), Life.OF_CERTIFICATE);
         vertx = Vertx.vertx();
-        open = listen(own, ClientAuth.NONE);
-        guarded = listen(own, ClientAuth.REQUIRED);
+        open = listen(ClientAuth.NONE);
+        guarded = listen(ClientAuth.REQUIRED);
     }
 
-    private static int listen(Issued own, ClientAuth clientAuth) {
-        HttpServerOptions options = new HttpServerOptions()
+    private static HttpServerOptions options(ClientAuth clientAuth) {
+        return new HttpServerOptions()
                 .setSsl(true)
                 .setKeyCertOptions(new PemKeyCertOptions()
-                        .setCertPath(own.certificate().toString())
-                        .setKeyPath(own.key().toString()))
+                        .setCertPath(ofServer.certificate().toString())
+                        .setKeyPath(ofServer.key().toString()))
                 .setTrustOptions(new PemTrustOptions()
                         .addCertPath(authority.certificate().toString()))
                 .setClientAuth(clientAuth);
-        return vertx.createHttpServer(options)
-                .requestHandler(request -> request.body()
-                        .onSuccess(body -> request.response()
-                                .putHeader("ETag", "\"1-1\"")
-                                .end(body.length() > 0 ? body : io.vertx.core.buffer.Buffer.buffer(CONTENT))))
+    }
+
+    private static HttpServer serve(ClientAuth clientAuth, Handler<HttpServerRequest> handler) {
+        return vertx.createHttpServer(options(clientAuth))
+                .requestHandler(handler)
                 .listen(0, "localhost")
-                .await()
+                .await();
+    }
+
+    private static int listen(ClientAuth clientAuth) {
+        return serve(
+                        clientAuth,
+                        request -> request.body()
+                                .onSuccess(body -> request.response()
+                                        .putHeader("ETag", "\"1-1\"")
+                                        .end(body.length() > 0 ? body : io.vertx.core.buffer.Buffer.buffer(CONTENT))))
                 .actualPort();
     }
 
@@ -178,6 +196,81 @@ class TrustTest {
 
                 assertThat(Arrays.equals(reply.body(), body)).isTrue();
             }
+        }
+    }
+
+    @Test
+    void aClientOfAProxyWithTls_sendsNothingToNodesWithout() {
+        try (LoopbackCluster plain = LoopbackCluster.start(1)) {
+            AtomicInteger asked = new AtomicInteger();
+            // Without a leader, the client soon asks again.
+            String cluster =
+                    "{\"nodes\":[{\"id\":\"1\",\"http\":\"" + plain.node(1).url() + "\"}]}";
+            HttpServer proxy = serve(ClientAuth.NONE, request -> {
+                asked.addAndGet(request.path().equals("/v1/cluster") ? 1 : 0);
+                request.response().end(cluster);
+            });
+            try (MetroonClient client = client("localhost", proxy.actualPort())
+                    .trust(authority.certificate())
+                    .discovery(true)
+                    .build()) {
+                await().atMost(Duration.ofMinutes(1)).until(() -> {
+                    assertThat(plain.node(1).requests()).isEmpty();
+                    Trash.Limits unused = client.blocking().trash().limits();
+                    return asked.get() > 2;
+                });
+            }
+        }
+    }
+
+    private static void beginWatch(HttpServerRequest request) {
+        request.response().setChunked(true).write("event: progress\nid: 4\ndata: {\"revision\":4}\n\n");
+    }
+
+    @Test
+    void aWatch_fails_whenItsCertificateIsNoLongerAccepted(@TempDir Path own) throws IOException {
+        Authority other = new Authority(own.resolve("certs"));
+        Issued unused = other.create(Life.OF_AUTHORITY);
+        CompletableFuture<HttpConnection> first = new CompletableFuture<>();
+        HttpServer node = serve(ClientAuth.REQUIRED, request -> {
+            first.complete(request.connection());
+            beginWatch(request);
+        });
+        try (MetroonClient client = client("localhost", node.actualPort())
+                        .trust(authority.certificate())
+                        .certificate(ofClient.certificate(), ofClient.key())
+                        .timeout(Duration.ofSeconds(5))
+                        .build();
+                Watcher changes = client.blocking().watch("/")) {
+            assertThat(changes.next()).isEqualTo(new WatchEvent.Progress(4));
+
+            node.updateSSLOptions(options(ClientAuth.REQUIRED)
+                            .setTrustOptions(new PemTrustOptions()
+                                    .addCertPath(other.certificate().toString()))
+                            .getSslOptions())
+                    .await();
+            first.join().close().await();
+
+            assertThat(CompletableFuture.supplyAsync(changes::hasNext))
+                    .failsWithin(Duration.ofSeconds(30))
+                    .withThrowableOfType(ExecutionException.class)
+                    .withMessageContaining("certificate was not accepted");
+        }
+    }
+
+    @Test
+    void aClosedWatch_freesItsConnection_thoughNothingArrives() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        HttpServer node = serve(ClientAuth.NONE, request -> {
+            request.connection().closeHandler(closed::complete);
+            beginWatch(request);
+        });
+        try (MetroonClient client = client("localhost", node.actualPort())
+                .trust(authority.certificate())
+                .build()) {
+            client.blocking().watch("/").close();
+
+            assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
         }
     }
 
