@@ -48,10 +48,13 @@ class LockedClusterTest {
     }
 
     @BeforeEach
-    void lockTheOnlyCopyOfAFile() throws IOException {
+    void start() throws IOException {
         // A member that stops before it has declared its bound counts with the default.
         cluster = new OperatedCluster(temporary, 3, bounded(ContentSettings.DEFAULT.lockDaysMax()));
         files = new AcknowledgedFiles(cluster);
+    }
+
+    private void lockTheOnlyCopyOfAFile() {
         files.write(1, () -> 1, "");
         cluster.answered(1, "POST", SNAPSHOT, "");
         cluster.must(1, "PATCH", SNAPSHOT, "{\"lockSeconds\":86400}");
@@ -80,6 +83,7 @@ class LockedClusterTest {
 
     @Test
     void aLowerBound_freesFullDisks_onceEveryMemberHasIt() {
+        lockTheOnlyCopyOfAFile();
         cluster.restart(1, bounded(0));
         cluster.restart(2, bounded(0));
         cluster.stop(3);
@@ -100,6 +104,7 @@ class LockedClusterTest {
 
     @Test
     void aMember_leavesWithoutThePermit_onlyIfThatRisksNothing() throws IOException {
+        lockTheOnlyCopyOfAFile();
         requireForbidden("DELETE", THIRD, "", "is a running voter");
         requireForbidden("PATCH", THIRD, "{\"role\":\"learner\"}", "is a running voter");
         cluster.stop(3);
@@ -119,6 +124,7 @@ class LockedClusterTest {
 
     @Test
     void aBucket_getsLockedBytes_onlyWithARecentPermit() throws Exception {
+        lockTheOnlyCopyOfAFile();
         try (BucketServer s3 = cluster.startBucket()) {
             String move = "{\"to\":\"" + s3.location() + "\"}";
             requireForbidden("POST", "/v1/space/move", move, "allow-risk-to-locks");
@@ -137,7 +143,25 @@ class LockedClusterTest {
     }
 
     @Test
+    void aDefaultLock_guardsOldFiles_beforeAnyLockIsMade() {
+        files.write(1, () -> 1, "");
+        cluster.must(1, "DELETE", THIRD + "?dryRun=true", "");
+        try (MetroonClient client =
+                MetroonClient.builder().endpoints(cluster.uri(1, "").toString()).build()) {
+            client.blocking()
+                    .versions()
+                    .set(
+                            MetroonPath.ROOT,
+                            Versions.Settings.of(Versions.State.ENABLED)
+                                    .lock(Duration.ofDays(1), Versions.LockMode.COMPLIANCE));
+        }
+
+        requireForbidden("DELETE", THIRD, "", "is a running voter");
+    }
+
+    @Test
     void aLock_isListedAsEnded_withoutAnotherEntry() {
+        lockTheOnlyCopyOfAFile();
         try (MetroonClient client =
                 MetroonClient.builder().endpoints(cluster.uri(1, "").toString()).build()) {
             Snapshots snapshots = client.blocking().snapshots();
@@ -154,6 +178,7 @@ class LockedClusterTest {
 
     @Test
     void aLockedVersion_movesToABucket_outlastsTheCollector_andGoesWithTheBound() throws Exception {
+        lockTheOnlyCopyOfAFile();
         MetroonPath file = MetroonPath.of("/kept");
         byte[] bytes = AcknowledgedFiles.bytes(100, AcknowledgedFiles.BYTES);
         String hash = AcknowledgedFiles.hash(bytes);

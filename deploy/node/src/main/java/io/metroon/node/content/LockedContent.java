@@ -3,6 +3,8 @@ package io.metroon.node.content;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.retention.RetentionLocks;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.version.Versions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,7 +37,9 @@ public final class LockedContent {
     /** Whether a lock may hold, and the operator allows no risk. The node must be up to date. Blocks. */
     public boolean isGuarded() {
         long now = System.currentTimeMillis();
-        return RetentionLocks.mayAnyHold(namespace.state().view(), now, clockMillis.getAsLong()) && !isPermitted(now);
+        View view = namespace.state().view();
+        return (RetentionLocks.mayAnyHold(view, now, clockMillis.getAsLong()) || Versions.anyLocksByDefault(view))
+                && !isPermitted(now);
     }
 
     private boolean isPermitted(long nowMillis) {

@@ -254,6 +254,8 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
                     new ObjectLocks(tree, history.store())
                             .ofNew(bucket, place, made, info)
                             .encode());
+        } else if (!isPart) {
+            history.store().hideFromS3(place, made);
         }
         if (source.version() != null) {
             versions.put(ObjectVersion.SOURCE_XATTR, source.version().encode());

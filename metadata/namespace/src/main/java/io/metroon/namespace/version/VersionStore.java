@@ -152,6 +152,17 @@ public final class VersionStore {
                 top, place, Head.finished(versions.head(top, place, file).info().with(lock)));
     }
 
+    /** Treats an object that this command has put as any other file, if S3 doesn't show its versions: no client could extend its lock. */
+    public void hideFromS3(LookupResult place, Inode file) {
+        long top = isUnused() ? 0 : versions.topOf(place.directory());
+        if (top != 0) {
+            saveHead(
+                    top,
+                    place,
+                    Head.finished(versions.head(top, place, file).info().notByS3()));
+        }
+    }
+
     /** Changes the lock of a current version, which no write continues afterwards. */
     public void lock(long top, LookupResult place, Inode file, VersionLock lock, boolean overrides) {
         VersionInfo info = versions.head(top, place, file).info();

@@ -6,11 +6,13 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.metroon.namespace.model.version.VersionTotals;
+import io.metroon.namespace.retention.RetentionLocks;
 import io.metroon.namespace.run.Lookahead;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
 import io.metroon.namespace.store.Rows;
+import io.metroon.namespace.store.View;
 import io.metroon.namespace.tree.BranchIndex;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.FileNames;
@@ -33,6 +35,18 @@ public record Versions(TreeView tree) {
 
     public boolean isTop(long directory) {
         return settings(directory).isOn();
+    }
+
+    /** Whether a top has a default lock. That protects its files however old they are, also before any lock is made. Reads all tops. */
+    public static boolean anyLocksByDefault(View view) {
+        for (Iterator<Row> tops = view.scan(new VersionKey.Settings(0), 1); tops.hasNext(); ) {
+            VersionSettings settings =
+                    VersionSettings.read(RowFormat.payload(tops.next().value()));
+            if (settings.isOn() && settings.lockMillis() > 0) {
+                return RetentionLocks.boundMillis(view) > 0;
+            }
+        }
+        return false;
     }
 
     /** The directories that lead to tops. */

@@ -35,6 +35,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectLock;
 import io.metroon.namespace.model.object.ObjectMatch;
@@ -626,6 +627,30 @@ class VersionsTest {
         assertThat(root.purge("/v", true).removed()).isZero();
         tester.pass(2 * History.DAY);
         assertThat(root.purge("/v", true).removed()).isOne();
+    }
+
+    /** S3 can extend the locks of a bucket at or below the top, but doesn't show those of a top within a bucket. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anObjectWhoseLockS3CannotExtend_isLockedAgainWhenS3ReplacesIt(boolean withinBucket) {
+        String top = withinBucket ? "/bucket/v" : "/bucket";
+        tester.must(
+                directory("/bucket"),
+                directory("/bucket/v"),
+                History.on(top),
+                History.lock(top, VersionLock.Mode.COMPLIANCE, History.DAY));
+        Command put = new Command.OnObjects(new ObjectChange.Put(
+                new ObjectKey(path("/bucket/v/f"), 1, false),
+                bytes("a"),
+                null,
+                List.of(),
+                ObjectInfo.NONE,
+                ObjectMatch.NONE));
+        tester.must(put);
+        tester.pass(2 * History.DAY);
+        tester.must(put);
+
+        assertThat(root.purge("/bucket/v/f", true).removed()).isEqualTo(withinBucket ? 0 : 1);
     }
 
     @Test

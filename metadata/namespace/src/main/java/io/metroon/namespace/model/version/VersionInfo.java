@@ -11,7 +11,7 @@ import io.metroon.namespace.bytes.ByteWriter;
  * @param sinceNanos when it came to its path; 0 if that is not known
  * @param writtenNanos the same, or the time of its last write
  * @param user who made it; empty if that is not known
- * @param byS3 whether it is known that S3 has written it
+ * @param byS3 whether it is known that S3 has written it, and can extend its lock
  */
 public record VersionInfo(
         long id, boolean isNull, long sinceNanos, long writtenNanos, String user, boolean byS3, VersionLock lock) {
@@ -26,6 +26,10 @@ public record VersionInfo(
     /** The same version, which S3 names by its id. */
     public VersionInfo notNull() {
         return new VersionInfo(id, false, sinceNanos, writtenNanos, user, byS3, lock);
+    }
+
+    public VersionInfo notByS3() {
+        return new VersionInfo(id, isNull, sinceNanos, writtenNanos, user, false, lock);
     }
 
     public ByteWriter write(ByteWriter out) {
