@@ -14,6 +14,7 @@ from pathlib import Path
 
 FLOOR = "the floor: pass 200 bytes on, and sync them"
 DIRECT = urllib.request.build_opener(urllib.request.ProxyHandler({}))
+WARM_UP_SECONDS_MIN = 30
 # The milliseconds of a call in each round, by title.
 Rounds = dict[str, list[float]]
 
@@ -22,14 +23,18 @@ def level_off(duration: Callable[[], float], seconds: float) -> bool:
     """Repeats a round until the second half of all rounds is at most 3 % faster than the first. Returns whether that came within the time.
 
     The JIT gains less and less, so from one round to the next the noise hides it. Each half counts with its best round.
+    While the JIT compiles, rounds are slower for some seconds, so a shorter warm-up can't tell.
     """
-    deadline = time.monotonic() + seconds
+    began = time.monotonic()
     durations = [duration()]
-    while (half := len(durations) // 2) < 2 or min(durations[half:]) < 0.97 * min(durations[:half]):
-        if time.monotonic() >= deadline:
+    while True:
+        took = time.monotonic() - began
+        half = len(durations) // 2
+        if half >= 2 and took >= min(seconds, WARM_UP_SECONDS_MIN) and min(durations[half:]) >= 0.97 * min(durations[:half]):
+            return True
+        if took >= seconds:
             return False
         durations.append(duration())
-    return True
 
 
 def floor(work: Path, calls: int) -> float:
