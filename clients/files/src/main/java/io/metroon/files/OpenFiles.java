@@ -691,8 +691,8 @@ public final class OpenFiles implements AutoCloseable {
         Waits.repeatable(calls.awaited(() -> file.queue.holdsWrites() ? file.queue.flush() : Calls.NOTHING));
     }
 
-    /** Precedes a change that may use up room which was promised to buffered writes. */
-    void flushAll() {
+    /** As {@link #flush(long)}, for all files. Also precedes a change that may use up room which was promised to buffered writes. */
+    public void flushAll() {
         List<CompletableFuture<Void>> stored;
         synchronized (calls.monitor) {
             stored = budget.used() == 0

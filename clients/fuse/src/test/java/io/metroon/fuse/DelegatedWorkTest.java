@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.HeldLock;
 import io.metroon.client.Lease;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
@@ -171,6 +172,39 @@ class DelegatedWorkTest {
         assertThat(rest.reading(ReadMode.STALE).stat("/m/d/199").version())
                 .isLessThan(rest.stat("/m/log").version());
         assertThat(revision() - before).isLessThanOrEqualTo(40);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anFsync_storesTheBufferedWritesOfOtherFiles(boolean ofDirectory) {
+        kernel.mkdir(ROOT, "d");
+        Descriptor out = kernel.open(ROOT, "d/out", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        for (int i = 0; i < 5; i++) {
+            kernel.write(out, i << 20, "x".repeat(1 << 20));
+        }
+        kernel.write(out, 5 << 20, "tail");
+        Descriptor done = kernel.open(ROOT, "d/DONE", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+
+        if (ofDirectory) {
+            here.operations().directories().sync(kernel.openDirectory(ROOT, "d"));
+        } else {
+            here.operations().files().sync(done.handle());
+        }
+
+        assertThat(rest.reading(ReadMode.STALE).stat("/m/d/out").size()).isEqualTo((5 << 20) + 4);
+    }
+
+    @Test
+    @SuppressWarnings("try") // the lock works by being held
+    void anFsync_leavesTheLossOfAnotherFileToItsWriter() {
+        Descriptor log = kernel.open(ROOT, "log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        Descriptor other = kernel.open(ROOT, "other", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        try (HeldLock foreign = rest.lock("/m/log")) {
+            kernel.write(log, 0, "refused");
+            here.operations().files().sync(other.handle());
+        }
+
+        assertThatThrownBy(() -> kernel.close(log)).hasMessage("EBUSY");
     }
 
     @Test

@@ -40,7 +40,7 @@ public final class DelegatedFileSystem extends Forwarding<Request> {
     private final Inodes inodes;
     private final Delegations delegations;
     private final LocalChanges local;
-    private final Files<Request> files;
+    private final DelegatedFiles files;
     private final LocalReads reads;
     private final Grants grants;
     private final Reasons reasons;
@@ -236,6 +236,7 @@ public final class DelegatedFileSystem extends Forwarding<Request> {
             @Override
             public void sync(long handle) {
                 delegations.sync(plain.directories().node(handle));
+                files.awaitBuffers();
                 super.sync(handle);
             }
         };

@@ -7,6 +7,7 @@ import io.metroon.fuse.delegation.LocalFiles.LocalFile;
 import io.metroon.fuse.delegation.LocalFiles.LocalOpen;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
+import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
@@ -143,6 +144,12 @@ record DelegatedFiles(
         if (delegations.files.open(handle) == null) {
             ordinary.sync(handle);
         }
+        awaitBuffers();
+    }
+
+    /** An fsync covers the buffered writes of all files. Their own descriptors report those that fail. */
+    void awaitBuffers() {
+        inodes.remote().call(Forwarding.returning(inodes.remote().files::flushAll));
     }
 
     @Override
