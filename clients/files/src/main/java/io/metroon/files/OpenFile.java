@@ -127,6 +127,16 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
+    /**
+     * Whether a call may be waiting for the file's writes: a flush, a close or change behind them, or any write while the buffers are full. A
+     * {@linkplain #sendAfter gate} that stays shut then holds up that call too. Also works after the close.
+     */
+    public boolean holdsUpCalls() {
+        synchronized (calls.monitor) {
+            return file.queue.holdsUpCalls();
+        }
+    }
+
     /** Makes an open for reading {@linkplain OpenFiles#openLasting lasting}. It gets its handle in a second. */
     public void makeLasting() {
         synchronized (calls.monitor) {

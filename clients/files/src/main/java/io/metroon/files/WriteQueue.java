@@ -111,6 +111,8 @@ final class WriteQueue {
         private long minSize;
         /** Whether a write has failed while it was in flight. */
         private boolean abandoned;
+        /** Whether a flush has included it. */
+        private boolean flushed;
         /** Absent unless the operations behind its ranges may be withdrawn. */
         private @Nullable Waiter waiter;
         /** The outcomes of these operations, once they are withdrawn. */
@@ -352,6 +354,7 @@ final class WriteQueue {
         seal();
         CompletableFuture<?>[] answers = new CompletableFuture<?>[requests.size()];
         for (int i = 0; i < answers.length; i++) {
+            requests.get(i).flushed = true;
             answers[i] = requests.get(i).answered;
         }
         return CompletableFuture.allOf(answers);
@@ -570,6 +573,12 @@ final class WriteQueue {
             }
         }
         return null;
+    }
+
+    /** See {@link OpenFile#holdsUpCalls}. */
+    boolean holdsUpCalls() {
+        return requests.stream().anyMatch(request -> request.flushed || !request.behind.isEmpty())
+                || (!requests.isEmpty() && !budget.hasRoom());
     }
 
     boolean isBuffering() {

@@ -426,6 +426,62 @@ class DelegatedWorkTest {
         assertThat(rest.readString("/m/d/f")).isEqualTo("answered");
     }
 
+    /** Leaves a change in {@code q/d} for which the quota of {@code q} has no room, and returns a file outside with a buffered write. */
+    private Descriptor logBesideAFullQuota(Machine machine) {
+        MetroonPath limited = rest.createDirectory(machine.path + "/q").path();
+        rest.quotas().set(new Quota.Directory(limited), Quota.NONE.withBytes(1L << 30));
+        machine.catchUp();
+        Descriptor log = machine.kernel.open(ROOT, "log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        machine.kernel.mkdir(ROOT, "q/d");
+        machine.kernel.writeFile(ROOT, "q/d/f", "answered");
+        machine.kernel.write(log, 0, "first");
+        rest.createFile(limited + "/greedy");
+        rest.setAttributes(limited + "/greedy", Attributes.NONE.size(1L << 30));
+        return log;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    @Tag("full")
+    void aFullQuota_onlyDelaysTheWritesToAFileOutside(boolean examined) throws IOException {
+        Descriptor log = logBesideAFullQuota(here);
+        try {
+            if (examined) {
+                assertThat(kernel.stat(log).size()).isEqualTo(5);
+            }
+            kernel.clock.skip(Duration.ofSeconds(2));
+            await().during(Duration.ofMillis(500)).until(here.volume::waitsForRoom);
+        } finally {
+            rest.delete("/m/q/greedy");
+        }
+
+        here.volume.awaitStored();
+        kernel.write(log, 5, " second");
+        kernel.close(log);
+        assertThat(rest.readString("/m/log")).isEqualTo("first second");
+    }
+
+    @Test
+    @Tag("full")
+    void aCloseBehindAFullQuota_failsAfterTheTimeout() throws IOException {
+        // The first requests of a JVM can be slower than that timeout.
+        delegated(0);
+        try (Machine hasty =
+                new Machine(node, rest.createDirectory("/hasty").path(), true, Bug.NONE, Duration.ofSeconds(3))) {
+            Descriptor log = logBesideAFullQuota(hasty);
+            try {
+                assertThat(CompletableFuture.runAsync(() -> hasty.kernel.close(log)))
+                        .failsWithin(Duration.ofSeconds(30))
+                        .withThrowableThat()
+                        .havingCause()
+                        .withMessage("EDQUOT");
+            } finally {
+                rest.delete("/hasty/q/greedy");
+            }
+        }
+        assertThat(rest.readString("/hasty/q/d/f")).isEqualTo("answered");
+    }
+
     @Test
     @Tag("full")
     void aDirectoryThatOthersKeepRecalling_isAskedForLessAndLess() {

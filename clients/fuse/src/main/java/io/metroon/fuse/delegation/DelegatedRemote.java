@@ -9,6 +9,8 @@ import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Ticket;
 import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.Delegated;
 import io.metroon.fuse.plain.Guard;
@@ -60,7 +62,23 @@ public final class DelegatedRemote extends Remote implements Delegated {
 
     @Override
     public void orderWrites(Node node, OpenFile file) {
-        file.sendAfter(() -> delegations.writes.pass(node));
+        file.sendAfter(() -> delegations.writes.pass(node, file::holdsUpCalls));
+    }
+
+    /** Without room, the times stay provisional. A wait at the {@link WriteGate} could cost the file its writes. */
+    @Override
+    protected Stat settle(Stat stat) {
+        try {
+            if (!files.isSettled(stat)) {
+                delegations.journal.drain();
+            }
+        } catch (ErrnoException failed) {
+            if (failed.errno() != Errno.ENOSPC && failed.errno() != Errno.EDQUOT) {
+                throw failed;
+            }
+            return files.merge(stat);
+        }
+        return super.settle(stat);
     }
 
     @Override

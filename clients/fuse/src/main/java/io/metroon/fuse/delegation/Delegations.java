@@ -143,7 +143,7 @@ public final class Delegations {
                 client.timeout(),
                 this::lost);
         files = new LocalFiles(journal, bytesMax);
-        writes = new WriteGate(journal, lostTrees);
+        writes = new WriteGate(journal, lostTrees, client.timeout());
     }
 
     /** Feature level 11 has only delegations of a narrower kind, which the mount does without. */

@@ -62,7 +62,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
     /** Stores buffered writes before a program sees the file's times. Until then the kernel may not cache its attributes. */
     void settle(Node node) {
         if (node.writers > 0) {
-            cache.learnOwn(node, remote.call(() -> remote.files.settle(node.stat)));
+            cache.learnOwn(node, remote.settle(node.stat));
         }
     }
 

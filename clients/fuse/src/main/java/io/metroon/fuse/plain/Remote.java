@@ -261,6 +261,11 @@ public class Remote implements Feed.OwnChanges {
         // All of these are stored.
     }
 
+    /** See {@link OpenFiles#settle}. */
+    protected Stat settle(Stat stat) {
+        return call(() -> files.settle(stat));
+    }
+
     /** Runs reads of the names and rights on the ways to a node. */
     public <T> T readWays(Node node, Supplier<T> reads) {
         return reads.get();
