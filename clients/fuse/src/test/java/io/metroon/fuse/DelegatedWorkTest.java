@@ -484,6 +484,30 @@ class DelegatedWorkTest {
 
     @Test
     @Tag("full")
+    void aFullQuota_failsTheReadsThatNeedTheWaitingChanges() throws IOException {
+        rest.quotas().set(new Quota.Directory(MetroonPath.of("/m")), Quota.NONE.withBytes(1L << 30));
+        delegated(1);
+        kernel.writeFile(ROOT, "d/f", "answered");
+        rest.createFile("/m/greedy");
+        rest.setAttributes("/m/greedy", Attributes.NONE.size((1L << 30) - "old".length()));
+        try {
+            assertThatThrownBy(here.operations()::sync).hasMessage("EDQUOT");
+            // The lack of room alone ends the delegation.
+            await().until(() ->
+                    here.outcome(() -> kernel.readFile(ROOT, "d/f"), () -> {}).equals("EDQUOT"));
+            assertThatThrownBy(() -> kernel.list(ROOT, "d")).hasMessage("EDQUOT");
+            assertThatThrownBy(() -> kernel.list(ROOT, "")).hasMessage("EDQUOT");
+            assertThat(kernel.readFile(ROOT, "d/0")).isEqualTo("old");
+        } finally {
+            rest.delete("/m/greedy");
+        }
+
+        here.volume.awaitStored();
+        assertThat(kernel.readFile(ROOT, "d/f")).isEqualTo("answered");
+    }
+
+    @Test
+    @Tag("full")
     void aDirectoryThatOthersKeepRecalling_isAskedForLessAndLess() {
         rest.createDirectory("/m/d");
         Cache cache = here.volume.cache;
