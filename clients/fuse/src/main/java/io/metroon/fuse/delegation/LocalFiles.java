@@ -273,8 +273,8 @@ final class LocalFiles {
                 // One program has given up. The next call goes on here.
                 throw Errno.EINTR.exception();
             }
-            if (failed.errno() == Errno.EIO) {
-                // The cluster is away.
+            if (failed.errno() == Errno.EIO || failed.errno() == Errno.ENOSPC || failed.errno() == Errno.EDQUOT) {
+                // The cluster is away, or has no room for now.
                 throw failed;
             }
             open.broken = true;
