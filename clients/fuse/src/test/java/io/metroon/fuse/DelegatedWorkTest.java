@@ -335,6 +335,35 @@ class DelegatedWorkTest {
     }
 
     @Test
+    @Tag("full")
+    void aDirectoryThatMovesOn_whileTheAnswerToItsMoveIsLate_keepsItsPlace() {
+        List.of("d", "d/a", "d/b", "d/c", "d/a/D").forEach(path -> kernel.mkdir(ROOT, path));
+        Node moved = here.volume.cache.node(
+                Operations.ROOT + kernel.stat(ROOT, "d/a/D").inode());
+        long top = kernel.openDirectory(ROOT, "d");
+        here.sync();
+        here.catchUp();
+        kernel.rename(ROOT, "d/a/D", "d/b/D");
+        here.feed.hold();
+        here.network.holdReplies();
+        CompletableFuture<Void> synced =
+                CompletableFuture.runAsync(() -> here.operations().directories().sync(top));
+        await().until(() -> rest.reading(ReadMode.STALE).exists("/m/d/b/D"));
+        long first = revision();
+        kernel.rename(ROOT, "d/b/D", "d/c/D");
+        here.feed.release();
+        await().until(() -> here.volume.cache.hasFollowedTo(first));
+
+        here.network.release();
+        synced.join();
+        here.sync();
+        here.catchUp();
+
+        assertThat(here.volume.cache.path(moved).encoded()).isEqualTo("/m/d/c/D");
+        kernel.mkdirIn(ROOT, moved.id, "inside");
+    }
+
+    @Test
     void aMachineThatWasSuspendedBeyondItsLease_doesNotAnswerFromItsDelegation() {
         delegated(1);
         assertThat(kernel.readFile(ROOT, "d/0")).isEqualTo("old");

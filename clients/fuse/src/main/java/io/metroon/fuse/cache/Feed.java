@@ -57,6 +57,9 @@ public final class Feed implements Runnable {
             return false;
         }
 
+        /** The cache has taken the changes of a revision, since they were not {@linkplain #areCached cached}. */
+        default void applied(long revision) {}
+
         /** The feed has told its progress, as it does at once after a recall. */
         default void progressed() {}
     }
@@ -158,6 +161,7 @@ public final class Feed implements Runnable {
                 own.awaitAnswers(changes.changes(), next.nanos, next.nanos + GRACE.toNanos());
             }
             cache.told(revision, changes.changes());
+            own.applied(revision);
             return;
         }
         cache.told(revision, List.of());

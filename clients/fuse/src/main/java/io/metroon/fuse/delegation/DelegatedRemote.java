@@ -102,6 +102,11 @@ public final class DelegatedRemote extends Remote implements Delegated {
     }
 
     @Override
+    public void applied(long revision) {
+        delegations.journal.applied(revision);
+    }
+
+    @Override
     public void progressed() {
         delegations.checkSoon();
         delegations.readOnly.checkSoon();

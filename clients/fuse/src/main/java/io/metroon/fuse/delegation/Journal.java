@@ -16,10 +16,10 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -63,8 +63,12 @@ final class Journal {
     /** The number of the last unstored change of each. */
     @GuardedBy("this") private final Map<Subject, Long> outdated = new HashMap<>();
 
-    /** Of the transactions that the feed has not brought yet. */
-    @GuardedBy("this") private final NavigableSet<Long> revisions = new TreeSet<>();
+    /** Of the transactions that the feed has not brought yet, each with the number of changes before it. */
+    @GuardedBy("this") private final NavigableMap<Long, Long> revisions = new TreeMap<>();
+    /** The last revision that the cache has taken from the feed. */
+    @GuardedBy("this") private long appliedRevision;
+    /** So many changes must reach the cache through the feed, since the event of an earlier one may have undone them there. */
+    @GuardedBy("this") private long undone;
 
     /** With those in flight. */
     @GuardedBy("this") private long bytes;
@@ -270,14 +274,23 @@ final class Journal {
         return losses == before ? Optional.empty() : Optional.ofNullable(lastLoss);
     }
 
-    /** Whether a revision of the feed is one of these transactions. If in doubt it says no, which only costs the cache its trust. */
+    /** Whether a revision of the feed is one of these transactions, and the cache has its changes. If in doubt it says no. {@link #applied} must follow a no. */
     synchronized boolean isOwn(long revision) throws InterruptedException {
         long sent = added - waiting.size();
         long deadline = sentNanos + ANSWER_NANOS;
-        while (finished < sent && revisions.ceiling(revision) == null && clock.isBefore(deadline)) {
+        while (finished < sent && revisions.ceilingKey(revision) == null && clock.isBefore(deadline)) {
             clock.awaitNotified(this, deadline);
         }
-        return revisions.remove(revision);
+        Long before = revisions.get(revision);
+        return before != null && before >= undone && revisions.remove(revision, before);
+    }
+
+    /** Notes that the cache has taken a revision for another client's. */
+    synchronized void applied(long revision) {
+        appliedRevision = revision;
+        if (revisions.remove(revision) != null) {
+            undone = added;
+        }
     }
 
     /** Sends until the thread is interrupted. {@code afterBatch} runs without a lock. */
@@ -342,9 +355,13 @@ final class Journal {
 
     private synchronized void stored(List<Step> batch, long revision) {
         noRoom = null;
-        revisions.add(revision);
+        if (revision <= appliedRevision) {
+            undone = added;
+        } else {
+            revisions.putIfAbsent(revision, finished);
+        }
         if (revisions.size() > REVISIONS_MAX) {
-            revisions.pollFirst();
+            revisions.pollFirstEntry();
         }
         bytes -= batch.stream().mapToLong(Step::bytes).sum();
         finished += batch.size();

@@ -79,6 +79,35 @@ class JournalTest {
     }
 
     @Test
+    void behindATransactionThatCountedAsForeign_allDo_untilTheFeedHasCaughtUp() throws InterruptedException {
+        journal.applied(10);
+        add("/a", "/b", "/c");
+        journal.drain();
+        add("/d");
+        journal.drain();
+
+        assertThat(journal.isOwn(20)).isFalse();
+        journal.applied(20);
+        assertThat(journal.isOwn(30)).isFalse();
+        journal.applied(30);
+
+        add("/e");
+        journal.drain();
+        assertThat(journal.isOwn(40)).isTrue();
+    }
+
+    @Test
+    void aChangeOfAnotherClient_leavesLaterTransactionsOwn() throws InterruptedException {
+        synchronized (journal) {
+            add("/a", "/b", "/c");
+            journal.applied(5);
+        }
+        journal.drain();
+
+        assertThat(List.of(journal.isOwn(10), journal.isOwn(20))).containsOnly(true);
+    }
+
+    @Test
     void aRefusal_takesAllLaterChangesAlong_andFailsOneSync() {
         failureOfSecond = new RefusedException("EDQUOT", 507, null, "full");
         add("/a", "/b", "/c", "/d", "/e");
