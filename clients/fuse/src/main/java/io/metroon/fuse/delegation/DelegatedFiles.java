@@ -100,11 +100,12 @@ record DelegatedFiles(
         try {
             reads.read(open.file, offset, into);
         } catch (ErrnoException failed) {
-            // It was handed over meanwhile, and another client has taken its path.
-            if (delegations.files.open(handle) != null) {
+            // An open keeps its rights, which a read by path doesn't have. Or it was handed over meanwhile, and another
+            // client has taken its path.
+            if (failed.errno() != Errno.EACCES && delegations.files.open(handle) != null) {
                 throw failed;
             }
-            ordinary.read(handle, offset, into);
+            ordinary.read(handedOver(handle), offset, into);
         }
     }
 
