@@ -40,6 +40,8 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -295,6 +297,21 @@ class DelegatedWorkTest {
 
         here.network.hold();
         assertThat(kernel.readFile(ROOT, "d/50")).isEqualTo("old");
+    }
+
+    @Test
+    void largeAttributes_takeTheRoomOfSmallFiles() {
+        kernel.mkdir(ROOT, "d");
+        IntStream.range(0, 150).forEach(i -> kernel.writeFile(ROOT, "d/" + i, "text"));
+        IntStream.range(0, 150).forEach(i -> kernel.setXattr(ROOT, "d/" + i, "user.a", "x".repeat(30_000), 0));
+        here.sync();
+        here.network.hold();
+
+        CompletableFuture<String> oldest = CompletableFuture.supplyAsync(() -> kernel.readFile(ROOT, "d/0"));
+
+        assertThatThrownBy(() -> oldest.get(1, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+        here.network.release();
+        assertThat(oldest.join()).isEqualTo("text");
     }
 
     @ParameterizedTest

@@ -375,6 +375,7 @@ final class LocalChanges {
             Optional.ofNullable(files.of(node)).ifPresent(file -> files.setContent(file, resized(file, after.size())));
         }
         cache.setLocal(node, after);
+        files.recount(node);
         boolean counts = wanted.size() != null || !hasSameOwners(before, after);
         log(
                 held,

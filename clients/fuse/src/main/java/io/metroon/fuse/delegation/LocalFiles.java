@@ -3,6 +3,7 @@ package io.metroon.fuse.delegation;
 import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.metroon.client.MetroonPath;
 import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.plain.Gates;
@@ -62,15 +63,19 @@ final class LocalFiles {
         /** What the feed had told of it when its delegation was last known to hold. */
         volatile long toldVersion;
 
+        /** Of its extended attributes, which it keeps on the heap after the cache has dropped the node. */
+        private int attributeBytes;
+
         LocalFile(Node node, Delegation delegation) {
             this.node = node;
             toldVersion = node.toldVersion;
+            attributeBytes = Stats.extraBytes(node.stat);
             this.delegation = delegation;
         }
 
-        private int contentBytes() {
+        private int bytes() {
             byte[] known = content;
-            return known == null ? 0 : known.length;
+            return OBJECT_BYTES + attributeBytes + (known == null ? 0 : known.length);
         }
     }
 
@@ -137,7 +142,7 @@ final class LocalFiles {
             LocalFile file = oldest.next();
             if (file.opens.isEmpty()) {
                 oldest.remove();
-                bytes -= OBJECT_BYTES + file.contentBytes();
+                bytes -= file.bytes();
             }
         }
         return true;
@@ -146,8 +151,19 @@ final class LocalFiles {
     synchronized LocalFile add(Node node, Delegation delegation) {
         LocalFile file = new LocalFile(node, delegation);
         files.put(node, file);
-        bytes += OBJECT_BYTES;
+        bytes += file.bytes();
         return file;
+    }
+
+    /** Follows a change of attributes. Does nothing for any other node than a local file. */
+    synchronized void recount(Node node) {
+        LocalFile file = files.get(node);
+        if (file != null) {
+            bytes -= file.bytes();
+            file.attributeBytes = Stats.extraBytes(node.stat);
+            bytes += file.bytes();
+            boolean unused = makeRoom();
+        }
     }
 
     synchronized void add(LocalOpen open, MetroonPath path) {
@@ -162,9 +178,9 @@ final class LocalFiles {
     }
 
     synchronized void setContent(LocalFile file, byte @Nullable [] content) {
-        bytes -= file.contentBytes();
+        bytes -= file.bytes();
         file.content = content;
-        bytes += file.contentBytes();
+        bytes += file.bytes();
     }
 
     /** Keeps content that was read from the cluster, if there is room and the file is still local. */
@@ -192,7 +208,7 @@ final class LocalFiles {
         LocalFile file = files.remove(node);
         if (file != null) {
             file.leaving = true;
-            bytes -= OBJECT_BYTES + file.contentBytes();
+            bytes -= file.bytes();
         }
     }
 

@@ -18,6 +18,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -73,5 +75,20 @@ class LocalFilesTest {
         files.handOver(node);
         assertThat(files.open(7)).isNull();
         assertThat(opened).hasSize(1);
+    }
+
+    @Test
+    void extendedAttributes_countAgainstTheBound() {
+        Map<String, Octets> large = Map.of("user.a", Octets.of(new byte[30_000]));
+        List<Node> nodes = LongStream.range(2, 500)
+                .mapToObj(inode -> node(inode, EntryType.FILE, large))
+                .toList();
+
+        for (Node node : nodes) {
+            assertThat(files.makeRoom()).isTrue();
+            files.add(node, held);
+        }
+
+        assertThat(nodes.stream().filter(files::isHere).count()).isBetween(30L, BYTES_MAX / 30_000L);
     }
 }
