@@ -138,7 +138,9 @@ public enum Feature {
     /** Large stored replies have a bound in bytes. Beyond it, keys lose their replies and stay. */
     BOUNDED_REPLIES(14),
     /** The later parts of a batch are stored for longer than its first, and the refusal of an anchor is stored like others. */
-    COMPLETE_REPLAYS(14);
+    COMPLETE_REPLAYS(14),
+    /** A schedule is stopped neither by a name that is taken, nor by a lack of room, nor by a user who holds its snapshots. */
+    STEADY_SCHEDULES(14);
 
     private final int level;
 

@@ -85,10 +85,25 @@ public final class SnapshotHandler {
             rows.remove(new SnapshotKey.Named(directory, before.name().bytes()));
         }
         boolean held = alter.held() == null ? before.held() : alter.held();
+        if (!name.equals(before.name()) || (held && !before.held())) {
+            takeOver(before);
+        }
         DirectorySnapshot after = new DirectorySnapshot(
                 name, before.revision(), before.createdNanos(), before.user(), held, lock(alter, before.lock()));
         put(directory, after);
         return new Reply.Snapshots(List.of(RetentionLocks.holds(tree, after.lock()) ? after : after.with(null)));
+    }
+
+    /** Who keeps a snapshot from its schedule pays for it. Otherwise an owner could fill the pool through an operator's schedule. */
+    private void takeOver(DirectorySnapshot snapshot) {
+        if (tree.has(Feature.STEADY_SCHEDULES) && !tree.permissions().isOperator()) {
+            RowKey item = item(snapshot.revision());
+            String holder = shares.holder(Pool.SNAPSHOTS, item);
+            if (holder != null && !holder.equals(shares.caller())) {
+                shares.release(Pool.SNAPSHOTS, item);
+                shares.take(Pool.SNAPSHOTS, item);
+            }
+        }
     }
 
     /** The lock of a snapshot after a change. */
@@ -235,7 +250,8 @@ public final class SnapshotHandler {
         SnapshotSchedule schedule = Schedules.decode(due);
 
         rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(schedule.after(now), rows.revision()));
-        Name name = schedule.nameAt(now);
+        boolean steady = tree.has(Feature.STEADY_SCHEDULES);
+        Name name = steady ? freeName(directory, schedule, now) : schedule.nameAt(now);
         boolean careful = tree.has(Feature.WALL_CLOCK_SCHEDULES);
         // After the clock was set back. Nothing is deleted unless a new snapshot takes its place.
         if (careful && (schedule.dueMillis() > now || snapshots.get(directory, name.bytes()) != null)) {
@@ -249,6 +265,12 @@ public final class SnapshotHandler {
         List<DirectorySnapshot> expired = earlier.subList(0, tooMany).stream()
                 .filter(snapshot -> !RetentionLocks.holds(tree, snapshot.lock()))
                 .toList();
+        if (steady && expired.isEmpty() && !shares.hasRoom(Pool.SNAPSHOTS, payer(key, directory), 1)) {
+            expired = earlier.stream()
+                    .filter(snapshot -> !RetentionLocks.holds(tree, snapshot.lock()))
+                    .limit(1)
+                    .toList();
+        }
         expired.forEach(snapshot -> remove(directory, snapshot));
         // If there are too many snapshots, this one is left out.
         if (copyOnWrite.hasRoom()
@@ -261,14 +283,27 @@ public final class SnapshotHandler {
         return true;
     }
 
+    /** The name of the first second that has no snapshot. It tries at most as many as the directory has. */
+    private Name freeName(long directory, SnapshotSchedule schedule, long nowMillis) {
+        long at = nowMillis;
+        while (snapshots.get(directory, schedule.nameAt(at).bytes()) != null) {
+            at += TimeUnit.SECONDS.toMillis(1);
+        }
+        return schedule.nameAt(at);
+    }
+
+    private String payer(RowKey schedule, long directory) {
+        return Objects.requireNonNullElse(
+                shares.holder(Pool.SCHEDULES, schedule),
+                VisibleTree.of(tree).directory(directory).owner());
+    }
+
     /** Charges the next snapshot to the holder of its schedule, if that has room. One that replaces another always has. */
     private boolean claimFor(RowKey schedule, long directory, boolean replaces) {
         if (!tree.has(Feature.SHARES)) {
             return true;
         }
-        String holder = Objects.requireNonNullElse(
-                shares.holder(Pool.SCHEDULES, schedule),
-                VisibleTree.of(tree).directory(directory).owner());
+        String holder = payer(schedule, directory);
         boolean fits = replaces || shares.hasRoom(Pool.SNAPSHOTS, holder, 1);
         if (fits) {
             shares.charge(Pool.SNAPSHOTS, item(rows.revision() - 1), holder, 1);

@@ -282,6 +282,69 @@ class SharesTest {
         assertThat(tester.names("/bob/.snapshot")).hasSize(1);
     }
 
+    private static Command alter(String name, String newName, boolean held) {
+        return new Command.Snapshot(new SnapshotChange.Alter(path("/ada"), Name.of(name), Name.of(newName), held));
+    }
+
+    @Test
+    void withoutRoom_aScheduleBelowItsCount_replacesItsOldestThatMayGo() throws IOException {
+        tester.must(new Command.Snapshot(new SnapshotChange.Schedule(path("/ada"), Name.of("m"), 60_000, 9)));
+        IntStream.range(0, 4).forEach(minute -> tester.pass(60_000));
+        List<String> old = tester.names("/ada/.snapshot");
+        tester.must(
+                alter(old.get(0), old.get(0), true),
+                new Command.Snapshot(
+                        new SnapshotChange.Alter(path("/ada"), Name.of(old.get(1)), null, null, 3_600_000)));
+        growHolder(Pool.SNAPSHOTS, Pool.SNAPSHOTS.size());
+
+        tester.pass(60_000);
+
+        assertThat(tester.names("/ada/.snapshot"))
+                .containsExactly(old.get(0), old.get(1), old.get(3), "m-20231114-221820");
+        assertThat(used(Pool.SNAPSHOTS)).isEqualTo(Pool.SNAPSHOTS.size());
+    }
+
+    @Test
+    void anOwnerWithHerWholeShare_doesNotStopTheScheduleOfAnOperator() throws IOException {
+        must(takeFrom(Pool.SNAPSHOTS, "ada"));
+        growHolder(Pool.SNAPSHOTS, 6_750);
+        tester.refused(takeFrom(Pool.SNAPSHOTS, "ada"));
+
+        tester.must(new Command.Snapshot(new SnapshotChange.Schedule(path("/ada"), Name.of("m"), 60_000, 1, 600_000)));
+        IntStream.range(0, 3).forEach(minute -> tester.pass(60_000));
+
+        assertThat(tester.names("/ada/.snapshot")).hasSize(4);
+    }
+
+    /** Otherwise she could fill the pool with the snapshots of an operator's schedule, and so stop it. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSnapshotThatAnOwnerHoldsOrRenames_countsForHer(boolean holds) throws IOException {
+        must(takeFrom(Pool.SNAPSHOTS, "ada"));
+        growHolder(Pool.SNAPSHOTS, 6_748);
+        tester.must(schedule("/ada", 60_000));
+        tester.pass(60_000);
+        String first = tester.names("/ada/.snapshot").get(0);
+        must(by("ada", alter(first, holds ? first : "x", holds)));
+        tester.pass(60_000);
+        String second = "m-20231114-221520";
+        must(by("ada", alter(second, second, false)));
+        must(takeFrom(Pool.SNAPSHOTS, "bob"));
+
+        assertThat(tester.run(by("ada", alter(second, holds ? second : "y", holds))))
+                .isInstanceOfSatisfying(
+                        Refusal.class, refusal -> assertThat(refusal.detail()).contains("ada has 6749"));
+    }
+
+    @Test
+    void whileAnUpgradeIsHeld_aHoldCostsNothing() {
+        tester = cluster(FeatureLevel.THIRTEENTH);
+        tester.must(take("/ada", "s"), by("ada", alter("s", "s", true)));
+
+        assertThat(tester.namespace.state().view().number(new ShareKey.Held(Pool.SNAPSHOTS.tag, "ada")))
+                .isZero();
+    }
+
     @Test
     void aReader_leavesAdvisoryLocksForOthers() {
         Anchor.Handle ada = new Anchor.Handle(lease("ada"), 1);

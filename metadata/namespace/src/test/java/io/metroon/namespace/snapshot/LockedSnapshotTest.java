@@ -21,6 +21,7 @@ import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.SnapshotSchedule;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -29,6 +30,8 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LockedSnapshotTest {
     private static final long DAY = 86_400_000;
@@ -164,6 +167,25 @@ class LockedSnapshotTest {
 
         assertThat(List.of(lock(DAY), schedule(DAY, 0), schedule(0, 0)))
                 .allMatch(command -> tester.refused(by("ada", command)).detail().contains("only superusers"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void anOwnerWhoHasTakenItsNames_doesNotStopASchedule(int seconds) {
+        SnapshotSchedule names = new SnapshotSchedule(Name.of("h"), DAY, 1, 0);
+        tester.must(change("/d", new Attributes(null, "ada", null, null, null, null, Map.of(), null)));
+        for (int second = 0; second < seconds; second++) {
+            Name name = names.nameAt(tester.stampMillis + 1_000L * second);
+            tester.must(by("ada", new Command.Snapshot(new SnapshotChange.Create(path("/d"), name, true))));
+        }
+
+        tester.must(schedule(DAY, DAY));
+        tester.reclaim();
+
+        Name free = names.nameAt(tester.stampMillis + 1_000L * seconds);
+        assertThat(tester.refused(by("ada", new Command.Snapshot(new SnapshotChange.Delete(path("/d"), free))))
+                        .detail())
+                .contains("is locked until");
     }
 
     @Test
