@@ -13,6 +13,7 @@ import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.facade.Resource;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.namespace.Command;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -508,5 +509,24 @@ class GatewayCommandsTest {
         done("snapshot", "restore", "/.snapshot/s/f", "/g");
         assertThat(done("snapshot", "restore", "/.snapshot/s/f")).contains("is in snapshot s2");
         assertThat(done("cat", "/f") + done("cat", "/g")).isEqualTo("oldold");
+    }
+
+    @Test
+    void aScheduleWithoutARecentSnapshot_isListedAsOverdue() {
+        gateway.service.raiseLevel();
+        done("snapshot", "create", "/", "other");
+        done("snapshot", "schedule", "/", "d", "--every", "7d", "--keep", "2");
+        assertThat(done("snapshot", "list", "/")).doesNotContain("overdue");
+        gateway.service
+                .execute(new Command.Reclaim(1), null, Duration.ofSeconds(5))
+                .toCompletableFuture()
+                .join();
+        String list = done("snapshot", "list", "/");
+        assertThat(list).doesNotContain("overdue");
+
+        done("snapshot", "delete", "/", list.replaceAll("(?s).* (d-[0-9-]+).*", "$1"));
+
+        assertThat(done("snapshot", "list", "/")).contains("overdue");
+        assertThat(done("snapshot", "list", "--json", "/")).contains("\"overdue\":true");
     }
 }

@@ -10,11 +10,13 @@ import io.metroon.client.Octets;
 import io.metroon.client.Snapshots;
 import io.metroon.client.Snapshots.Snapshot;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -158,6 +160,7 @@ public final class SnapshotVerb implements Runnable {
             });
             ask(snapshots -> snapshots.schedules(directory)).forEach(schedule -> {
                 String every = Durations.format(schedule.every());
+                boolean overdue = isOverdue(schedule, all);
                 print.json(json -> {
                     json.put("schedule", schedule.name().toString()).put("every", every);
                     json.put("keep", schedule.keep())
@@ -165,11 +168,27 @@ public final class SnapshotVerb implements Runnable {
                     if (!schedule.lock().isZero()) {
                         json.put("lock", Durations.format(schedule.lock()));
                     }
+                    if (overdue) {
+                        json.put("overdue", true);
+                    }
                 });
                 String what = ": one every " + every + ", keeps " + schedule.keep() + locking(schedule.lock())
-                        + ", next at " + schedule.next();
+                        + ", next at " + schedule.next()
+                        + (overdue ? ", overdue: it has no snapshot of its last two intervals" : "");
                 print.line("Schedule ", schedule.name(), what);
             });
+        }
+
+        /** Compares only times of the cluster, so that a wrong clock here does no harm. */
+        private static boolean isOverdue(Snapshots.Schedule schedule, List<Snapshot> all) {
+            // A new schedule is due at once, and only afterwards at multiples of its interval.
+            boolean wasDue = schedule.next().toEpochMilli() % schedule.every().toMillis() == 0;
+            Instant since = schedule.next().minus(schedule.every().multipliedBy(2));
+            Pattern own = Pattern.compile(Pattern.quote(schedule.name().toString()) + "-[0-9]{8}-[0-9]{6}");
+            return wasDue
+                    && all.stream()
+                            .noneMatch(snapshot -> !snapshot.created().isBefore(since)
+                                    && own.matcher(snapshot.name().toString()).matches());
         }
     }
 
