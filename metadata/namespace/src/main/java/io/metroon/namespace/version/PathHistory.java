@@ -22,9 +22,9 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides when the version of a path ends and the next begins. Apply thread only.
  *
- * <p>A program writes a file in many commands, and only their result is worth keeping. So a write continues the current version if it comes through
- * a handle that was open when that began, or appends after an append; but not after a minute's rest, and not if it cuts bytes off. In a locked version
- * it must also replace no byte.
+ * <p>A program writes a file in many commands, and only their result is worth keeping. So a write continues a version of the same user if it comes
+ * through a handle that was open when that began, or appends after an append; but not after a minute's rest or a put, and not if it cuts bytes off.
+ * In a locked version it must also replace no byte.
  */
 public final class PathHistory {
     private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -44,7 +44,9 @@ public final class PathHistory {
         APPENDS,
         FILLS_HOLE,
         OVERWRITES,
-        CUTS
+        CUTS,
+        /** Replaces all of them without a handle, so that the result is complete. */
+        PUTS
     }
 
     public PathHistory(Tree tree, VersionStore store) {
@@ -77,7 +79,11 @@ public final class PathHistory {
     }
 
     /** An entry gets a path, or other bytes. */
-    void begin(Position position, LookupResult place, EntryType type, boolean byAppend) {
+    void begin(Position position, LookupResult place, EntryType type) {
+        begin(position, place, type, false, false);
+    }
+
+    private void begin(Position position, LookupResult place, EntryType type, boolean byAppend, boolean complete) {
         long top = position.top();
         if (position.deletion() != null || reviving) {
             store.saveHead(top, place, Head.GONE);
@@ -93,7 +99,7 @@ public final class PathHistory {
         VersionLock lock = new VersionLocks(tree, top).withDefault(store.settings(top), VersionLock.NONE);
         VersionInfo info = new VersionInfo(
                 tree.reserve(1), isSuspended(position), tree.nowNanos(), tree.nowNanos(), user(), isByS3(), lock);
-        boolean continuable = tree.cause().isVisible() && !isByS3();
+        boolean continuable = !complete && tree.cause().isVisible() && !isByS3();
         store.saveHead(top, place, new Head(info, continuable ? tree.rows().revision() : 0, byAppend, 0, 0));
     }
 
@@ -178,7 +184,7 @@ public final class PathHistory {
         } else {
             keep(position, place, file, head.info(), Tree.Fate.UNDECIDED);
         }
-        begin(position, place, EntryType.FILE, write == Write.APPENDS && file.size() > 0);
+        begin(position, place, EntryType.FILE, write == Write.APPENDS && file.size() > 0, write == Write.PUTS);
     }
 
     private boolean lacksLock(Position position, Head head) {
@@ -189,6 +195,8 @@ public final class PathHistory {
     private boolean continues(Head head, FilePath path, Write write) {
         if (head.began() == 0
                 || write == Write.CUTS
+                || write == Write.PUTS
+                || !head.info().user().equals(user())
                 || !tree.cause().isVisible()
                 || Math.abs(tree.nowNanos() - head.info().writtenNanos()) >= REST_NANOS) {
             return false;

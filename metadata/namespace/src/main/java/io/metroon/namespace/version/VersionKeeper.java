@@ -1,6 +1,7 @@
 package io.metroon.namespace.version;
 
 import io.metroon.namespace.extent.ExtentReader;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -79,8 +80,8 @@ public final class VersionKeeper implements TreeObserver {
         Position position = positions.of(to, after.type);
         if (position != null) {
             List<Located> below = before == null ? List.of() : below(position, to, before);
-            history.begin(position, to, after.type, false);
-            below.forEach(one -> history.begin(one.position, one.place, one.inode.type(), false));
+            history.begin(position, to, after.type);
+            below.forEach(one -> history.begin(one.position, one.place, one.inode.type()));
             if (before == null
                     && after.type != EntryType.DIRECTORY
                     && after.nlink > 1
@@ -252,9 +253,17 @@ public final class VersionKeeper implements TreeObserver {
         if (!store.isUnused() && before.isFile()) {
             updated.clear();
             if (!written && after.contentVersion != before.contentVersion()) {
-                write(place, before, () -> before.size() == 0 ? PathHistory.Write.APPENDS : PathHistory.Write.CUTS);
+                write(place, before, () -> kind(place, before, after));
             }
         }
+    }
+
+    private static PathHistory.Write kind(LookupResult place, Inode before, Inode.Draft after) {
+        // An open that truncates has no handle in its path either, but its writes are yet to come.
+        if (after.size > 0 && !(place.path().anchor() instanceof Anchor.Handle)) {
+            return PathHistory.Write.PUTS;
+        }
+        return before.size() == 0 ? PathHistory.Write.APPENDS : PathHistory.Write.CUTS;
     }
 
     private void write(LookupResult place, Inode file, Supplier<PathHistory.Write> kind) {

@@ -128,7 +128,7 @@ public record VersionWriter(Tree tree, PathHistory history, LockRules locks, Ver
         locks.requireUnlocked(place);
         Position position = Objects.requireNonNull(Position.of(tree, place, history.store()::isTop));
         history.end(position, place, directory, Tree.Fate.UNDECIDED);
-        history.begin(position, place, EntryType.DIRECTORY, false);
+        history.begin(position, place, EntryType.DIRECTORY);
         noteSource(
                 version, place, tree.update(place, directory, draft -> setAttributes(draft, version.inode(), xattrs)));
     }

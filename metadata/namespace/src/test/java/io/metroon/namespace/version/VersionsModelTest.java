@@ -19,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
+import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
@@ -28,6 +29,7 @@ import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
@@ -54,6 +56,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -178,6 +181,51 @@ class VersionsModelTest {
             }
         }
         assertThat(locked).isNotEmpty();
+    }
+
+    /** No minute passes here, and both users keep the file open. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void whatWasPut_andWhatAUserLeftToAnother_staysAVersionOfItsWriter(long seed) {
+        begin(seed);
+        tester.must(content("/v/f", "first"), Tester.chmod("/v/f", 0666));
+        Map<String, FilePath> handles = Map.of("ada", open("ada"), "bob", open("bob"));
+        List<String> kept = new ArrayList<>();
+        String writer = "";
+        boolean wasPut = true;
+        for (int step = 0; step < STEPS; step++) {
+            String user = pick(List.of("ada", "bob"));
+            if (wasPut || !user.equals(writer)) {
+                kept.add(writer + " " + ObjectKey.text(tester.range("/v/f")));
+            }
+            writer = user;
+            wasPut = random.nextInt(4) == 0;
+            String text = "s" + step;
+            tester.must(Tester.by(
+                    user,
+                    wasPut
+                            ? content("/v/f", text)
+                            : write(
+                                    random.nextInt(4) == 0 ? path("/v/f") : Objects.requireNonNull(handles.get(user)),
+                                    random.nextBoolean() ? Command.Write.APPEND : 0,
+                                    new Command.Data.Bytes(bytes(text)))));
+        }
+        History history = new History(tester, Caller.ROOT);
+        assertThat(history.list("/v/f"))
+                .extracting(one -> one.info().user() + " "
+                        + history.read(path("/v/f"), one.info().id()))
+                .containsAll(kept);
+    }
+
+    private FilePath open(String user) {
+        Reply.Leases acquired =
+                (Reply.Leases) tester.run(Tester.by(user, new Command.Lease(new LeaseChange.Acquire(user))));
+        Anchor.Handle handle = new Anchor.Handle(acquired.leases().get(0).id(), 1);
+        tester.must(Tester.by(
+                user,
+                new Command.Lease(
+                        new LeaseChange.Open(handle, path("/v/f"), LeaseChange.Access.WRITE, null, false, false))));
+        return path("/v/f").with(handle);
     }
 
     private void reload() throws IOException {

@@ -116,6 +116,22 @@ class VersionsTest {
     }
 
     @Test
+    void aPut_isNotContinuedByAnEarlierOpen() {
+        FilePath handle = open("/v/f", false);
+        tester.must(content("/v/f", "put"), through(handle, 0, "c"), through(handle, 1, "a"));
+        assertThat(root.contents("/v/f")).containsExactly("cat", "put", "");
+    }
+
+    @Test
+    void noVersion_isContinuedByAnotherUser() {
+        tester.must(content("/v/f", "a"), chmod("/v/f", 0666));
+        Stream.of("ada", "ada", "bob")
+                .forEach(user -> tester.must(by(user, write("/v/f", Command.Write.APPEND, user))));
+        assertThat(root.contents("/v/f")).containsExactly("aadaadabob", "aadaada", "a");
+        assertThat(root.list("/v/f")).extracting(one -> one.info().user()).containsExactly("bob", "ada", "");
+    }
+
+    @Test
     void aSeriesOfAppends_isOneVersion_whichARestoreCallsUnfinished() {
         tester.must(content("/v/log", "a"), write("/v/log", Command.Write.APPEND, "b"));
         long between = root.moment();
