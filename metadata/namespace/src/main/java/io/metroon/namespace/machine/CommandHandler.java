@@ -373,7 +373,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     public Reply handle(Command.OnVersions command) {
         VersionHandler versions = new VersionHandler(tree, history.store());
         if (command.change() instanceof VersionChange.Configure configure) {
-            versions.handle(configure);
+            versions.handle(configure, trash::requireSmallItems);
             new ImplicitParents(tree).keep(configure.path());
             return new Reply.Done();
         }

@@ -24,6 +24,7 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.usage.SumKeeper;
+import io.metroon.namespace.version.VersionKeeper;
 import io.metroon.namespace.version.Versions;
 import java.time.Duration;
 import java.util.List;
@@ -48,6 +49,9 @@ public final class TrashHandler implements TrashChange.Handler<Reply> {
 
     /** An item takes expired files for this part of the time that the trash keeps it, which counts from its last file. */
     private static final int COLLECTIONS = 24;
+
+    /** Items whose size one command checks. */
+    private static final int CHECKED_MAX = 10_000;
 
     private final Rows rows;
     private final Tree tree;
@@ -203,6 +207,31 @@ public final class TrashHandler implements TrashChange.Handler<Reply> {
         tree.permissions().requireAddable(to);
         lockRules.requireNamesUnlocked(to.path(), to.directory());
         return to;
+    }
+
+    /** Requires that every item could be undeleted to where versions are kept: EBUSY. Expired files come back singly. */
+    public void requireSmallItems() {
+        if (trash.total().items() > CHECKED_MAX) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    FilePath.ROOT,
+                    "the trash has over " + CHECKED_MAX + " directories, of which some may be too large to be undeleted"
+                            + " where versions are kept: wait, or keep them for less time");
+        }
+        int entriesMax = VersionKeeper.movedEntriesMax(tree);
+        Optional<TrashItem> large = trash.items(0)
+                .filter(item -> !ExpiredFiles.areIn(item)
+                        && (!item.counted()
+                                || item.usage().minus(Usage.ROOT_ONLY).entries() > entriesMax))
+                .findFirst();
+        if (large.isPresent()) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    FilePath.ROOT,
+                    large.get().path() + " in the trash (id " + large.get().id() + ") "
+                            + (large.get().counted() ? "has" : "may have") + " over " + entriesMax
+                            + " entries, and then could not be undeleted anywhere: undelete it, delete it for good, or wait");
+        }
     }
 
     /** The item with an id if the caller may use it; without an id all of the caller. */

@@ -13,6 +13,7 @@ import io.metroon.namespace.run.Lookahead;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.Tree;
+import io.metroon.namespace.tree.TreeView;
 import java.util.Objects;
 
 /** Changes the settings of versions, and purges old ones. Apply thread only. */
@@ -20,7 +21,8 @@ public record VersionHandler(Tree tree, VersionStore store) {
     /** Removing a version takes about as long as reading so many. */
     private static final int READS_PER_REMOVAL = 10;
 
-    public void handle(VersionChange.Configure change) {
+    /** Runs {@code requireSmallTrash} before the root gets versions, since then no place is left without them. */
+    public void handle(VersionChange.Configure change, Runnable requireSmallTrash) {
         FilePath path = change.path();
         Inode directory = tree.inode(Checks.requireDirectory(tree.open(path, false)));
         long top = directory.number();
@@ -38,6 +40,9 @@ public record VersionHandler(Tree tree, VersionStore store) {
             new Versions(tree).requireWritten(top, path);
         } else if (after.isOn()) {
             requireFree(path, top);
+            if (top == TreeView.ROOT) {
+                requireSmallTrash.run();
+            }
         } else {
             throw Checks.refused(ErrorCode.ENODATA, path, "versions were not turned on for this directory");
         }

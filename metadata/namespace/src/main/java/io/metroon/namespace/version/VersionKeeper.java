@@ -178,13 +178,18 @@ public final class VersionKeeper implements TreeObserver {
         link(there.to(), there.before(), there.after());
     }
 
+    /** How many entries may be below a directory that moves, or is undeleted, to where versions are kept. */
+    public static int movedEntriesMax(Tree tree) {
+        return MOVED_BATCHES * tree.limits().batchItemsMax();
+    }
+
     /** All entries below one that has, or gets, a place. */
     private List<Located> below(Position position, LookupResult place, Inode inode) {
         if (!inode.isDirectory()) {
             return List.of();
         }
         versions.requireRestored(place.path(), inode.number());
-        int entriesMax = MOVED_BATCHES * tree.limits().batchItemsMax();
+        int entriesMax = movedEntriesMax(tree);
         List<Located> all = new ArrayList<>(List.of(new Located(position, place, inode)));
         for (int next = 0; next < all.size(); next++) {
             Located parent = all.get(next);
@@ -199,11 +204,13 @@ public final class VersionKeeper implements TreeObserver {
                     inside == null ? Collections.emptyIterator() : tree.children(parent.inode.number(), new byte[0]);
             while (inside != null && children.hasNext()) {
                 if (all.size() > entriesMax) {
+                    String advice = tree.isDetached(inode.number())
+                            ? "undelete it to a directory without versions, and move it from there in parts"
+                            : "move it in parts";
                     throw Checks.refused(
                             ErrorCode.E2BIG,
                             place.path(),
-                            "where versions are kept, one step moves at most " + entriesMax
-                                    + " entries: move it in parts");
+                            "where versions are kept, one step moves at most " + entriesMax + " entries: " + advice);
                 }
                 Row child = children.next();
                 Dentry dentry = Dentry.decode(child.value());

@@ -319,6 +319,44 @@ class VersionsTest {
         assertThat(tester.bytesIn(Table.VERSION)).isZero();
     }
 
+    /** One step moves five entries where versions are kept. */
+    private static Tester withATreeInTheTrash(int files) {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(directory("/p"), directory("/p/d"));
+        IntStream.range(0, files).forEach(i -> small.must(content("/p/d/" + i, "x")));
+        small.must(deleteAll("/p/d"));
+        small.reclaim();
+        return small;
+    }
+
+    @Test
+    void aLargeTreeInTheTrash_comesBackOnlyWhereNoVersionsAreKept() {
+        Tester small = withATreeInTheTrash(6);
+        small.must(History.on("/p"));
+
+        Refusal refusal = small.refused(Tester.undelete("/p/d", "/p/d"));
+
+        assertThat(refusal.code()).isEqualTo(ErrorCode.E2BIG);
+        assertThat(refusal.detail()).contains("undelete it to a directory without versions");
+        small.must(Tester.undelete("/p/d", "/d"));
+    }
+
+    @Test
+    void theRoot_getsNoVersions_whileALargeTreeIsInTheTrash() {
+        Tester small = withATreeInTheTrash(6);
+
+        Refusal refusal = small.refused(History.on("/"));
+
+        assertThat(refusal.code()).isEqualTo(ErrorCode.EBUSY);
+        assertThat(refusal.detail()).contains("/p/d", "trash");
+        small.must(Tester.emptyTrash(), History.on("/"));
+    }
+
+    @Test
+    void aSmallTreeInTheTrash_comesBackAlsoIfTheRootHasVersions() {
+        withATreeInTheTrash(5).must(History.on("/"), Tester.undelete("/p/d", "/p/d"));
+    }
+
     @Test
     void turningVersionsOn_waitsForADelegation() {
         tester.must(directory("/a"), directory("/a/b"), delegate("/a/b"));
