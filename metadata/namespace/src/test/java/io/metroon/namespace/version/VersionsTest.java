@@ -358,6 +358,18 @@ class VersionsTest {
     }
 
     @Test
+    void aDirectoryWithAQuota_takesTheChargeForItsVersionsAlong() {
+        tester.must(directory("/v/d"), Tester.quota("/v/d", 100, 100), Tester.quota("/v", 100, 10));
+        tester.must(content("/v/d/f", "1234567890"), delete("/v/d/f"));
+        tester.refused(content("/v/g", "1"));
+        tester.must(directory("/o"), rename("/v/d", "/o/d", Command.RenameMode.NOREPLACE), Tester.quota("/o", 100, 10));
+
+        tester.must(content("/v/g", "1234567890"));
+        assertThat(tester.refused(content("/o/g", "1")).code()).isEqualTo(ErrorCode.EDQUOT);
+        assertThat(root.contents("/v")).containsExactly("-", "1234567890");
+    }
+
+    @Test
     void turningVersionsOn_waitsForADelegation() {
         tester.must(directory("/a"), directory("/a/b"), delegate("/a/b"));
         assertThat(tester.run(History.on("/a"))).isInstanceOf(Reply.Delegated.class);
