@@ -7,6 +7,7 @@ import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.vertx.core.Future;
 import java.nio.ByteBuffer;
@@ -55,13 +56,20 @@ final class Completion {
                             this::take);
                 })
                 .compose(listed -> call.stat(directory))
-                .compose(begun ->
-                        call.exchange().onWorker(() -> info(ObjectInfo.of(begun).headers())))
-                .compose(info -> call.join(
-                                upload.key(), parts.stream().map(this::content).toList(), info, request.match(""))
-                        .compose(object -> call.written(response(info), object)))
+                .compose(begun -> join(ObjectInfo.of(begun).headers()))
                 .recover(failure ->
                         S3Error.NO_SUCH_UPLOAD.isCauseOf(failure) ? repeated() : Future.failedFuture(failure));
+    }
+
+    /** {@code begun} has the headers of the upload, whose conditions count unless the request has its own. */
+    private Future<Response> join(Map<String, String> begun) {
+        ObjectMatch own = request.match("");
+        ObjectMatch match = own.equals(ObjectMatch.NONE) ? S3Request.match(begun) : own;
+        return call.exchange()
+                .onWorker(() -> info(begun))
+                .compose(info -> call.join(
+                                upload.key(), parts.stream().map(this::content).toList(), info, match)
+                        .compose(object -> call.written(response(info), object)));
     }
 
     private void name(Map<String, String> part) {
@@ -118,6 +126,7 @@ final class Completion {
     private ObjectInfo info(Map<String, String> begun) {
         requireSizes();
         Map<String, String> headers = new HashMap<>(begun);
+        headers.keySet().removeAll(S3Request.CONDITIONS);
         Optional<Algorithm> sent = Algorithm.in(request);
         String type =
                 Objects.requireNonNullElse(headers.remove(ObjectChecksum.TYPE_HEADER), ObjectChecksum.FULL_OBJECT);

@@ -4,6 +4,7 @@ import io.metroon.gateway.content.ContentRead;
 import io.metroon.gateway.content.ContentWrite;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.FilePath;
@@ -72,11 +73,20 @@ record Multipart(S3Call call, ObjectKey key, String id, FilePath directory) {
         Map<String, String> checksum = checksum(request);
         Map<String, String> headers = ObjectHeaders.withLabels(call);
         headers.putAll(checksum);
+        // minio-go states the conditions of a large put here, and not at the completion.
+        boolean keepsConditions = call.exchange().has(Feature.CONDITIONAL_UPLOADS);
+        if (keepsConditions) {
+            headers.putAll(request.conditions(""));
+        }
         long random = UUID.randomUUID().getLeastSignificantBits();
         // The uploads of one key are listed in the order of their ids, which must be that of their times.
         String drawn = HexFormat.of().toHexDigits(call.exchange().service().revision())
                 + HexFormat.of().toHexDigits(request.isSigned() ? random | Long.MIN_VALUE : random & Long.MAX_VALUE);
-        return call.change(new ObjectChange.Begin(key, drawn, headers)).map(reply -> {
+        Future<Reply> begun = call.exchange()
+                .requireNoBody()
+                .compose(none -> requireConditions(call, key, keepsConditions))
+                .compose(met -> call.change(new ObjectChange.Begin(key, drawn, headers)));
+        return begun.map(reply -> {
             Xml xml = Xml.of("InitiateMultipartUploadResult")
                     .echo("Bucket", request.bucket())
                     .echo("Key", request.key())
@@ -87,6 +97,25 @@ record Multipart(S3Call call, ObjectKey key, String id, FilePath directory) {
                                     ((Reply.Stated) reply).stat().path()));
             return ObjectHeaders.addTo(xml.response(), ObjectInfo.NONE.with(checksum), request);
         });
+    }
+
+    /** Fails as a put would now. An object that the caller may not read passes only if the completion checks again. */
+    private static Future<Void> requireConditions(S3Call call, ObjectKey key, boolean checkedAgain) {
+        ObjectMatch match = call.request().match("");
+        if (match.equals(ObjectMatch.NONE)) {
+            return Future.succeededFuture();
+        }
+        return call.stat(key)
+                .compose(
+                        object -> match.isExpected(object) && match.isModified(object)
+                                ? Future.succeededFuture()
+                                : Future.failedFuture(S3Error.PRECONDITION_FAILED.because(
+                                        "the object is not in the state that the request expects")),
+                        failure -> (S3Error.NO_SUCH_KEY.isCauseOf(failure)
+                                                && match.ifMatch().isEmpty())
+                                        || (S3Error.ACCESS_DENIED.isCauseOf(failure) && checkedAgain)
+                                ? Future.succeededFuture()
+                                : Future.failedFuture(failure));
     }
 
     /** The headers that say which checksum the object will have. */

@@ -38,6 +38,8 @@ record S3Request(
         Map<String, String> query,
         MultiMap headers) {
     static final String AMZ = "x-amz-";
+    static final Set<String> CONDITIONS =
+            Set.of("if-match", "if-none-match", "if-unmodified-since", "if-modified-since");
 
     private static final int KEY_BYTES_MAX = 1024;
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w.-]+");
@@ -249,11 +251,29 @@ record S3Request(
 
     /** The conditions in the headers with a prefix. */
     ObjectMatch match(String prefix) {
+        return match(conditions(prefix));
+    }
+
+    /** The values of those headers, by their names without the prefix. */
+    Map<String, String> conditions(String prefix) {
+        Map<String, String> found = new HashMap<>();
+        for (String name : CONDITIONS) {
+            if (headers.contains(prefix + name)) {
+                found.put(name, header(prefix + name));
+            }
+        }
+        return found;
+    }
+
+    /** The conditions among headers that are named in lower case. */
+    static ObjectMatch match(Map<String, String> headers) {
         return new ObjectMatch(
-                tags(headers.contains(prefix + "if-match") ? header(prefix + "if-match") : null),
-                tags(headers.contains(prefix + "if-none-match") ? header(prefix + "if-none-match") : null),
-                Objects.requireNonNullElse(HttpDate.parse(header(prefix + "if-unmodified-since")), Long.MAX_VALUE),
-                Objects.requireNonNullElse(HttpDate.parse(header(prefix + "if-modified-since")), Long.MIN_VALUE));
+                tags(headers.get("if-match")),
+                tags(headers.get("if-none-match")),
+                Objects.requireNonNullElse(
+                        HttpDate.parse(headers.getOrDefault("if-unmodified-since", "")), Long.MAX_VALUE),
+                Objects.requireNonNullElse(
+                        HttpDate.parse(headers.getOrDefault("if-modified-since", "")), Long.MIN_VALUE));
     }
 
     static List<String> tags(@Nullable String list) {

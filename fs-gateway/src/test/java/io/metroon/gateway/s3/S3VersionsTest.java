@@ -29,6 +29,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -426,6 +427,65 @@ class S3VersionsTest {
                 .map(Reply::outcome)
                 .containsOnly(DENIED);
         ada.ask("DELETE " + bobs, BYPASS, "true").ok();
+    }
+
+    /** Begins an upload of one part. The result completes it, with further headers. */
+    private static Function<List<String>, Reply> upload(SigningClient user, String target, String... headers) {
+        String upload = target + "?uploadId="
+                + user.ask("POST " + target + "?uploads", headers)
+                        .ok()
+                        .all("UploadId")
+                        .get(0);
+        String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"
+                + user.send("PUT " + upload + "&partNumber=1", "part").ok().header("etag")
+                + "</ETag></Part></CompleteMultipartUpload>";
+        return more -> user.send("POST " + upload, parts, more.toArray(String[]::new));
+    }
+
+    @Test
+    void aConditionAtTheBeginOfAnUpload_isCheckedThere_alsoAtLevel13() {
+        String tag = ada.send("PUT /web/f", "old").ok().header("etag");
+        assertThat(List.of(
+                        ada.ask("POST /web/f?uploads", "If-None-Match", "*"),
+                        ada.ask("POST /web/f?uploads", "If-Match", "\"other\""),
+                        ada.ask("POST /web/g?uploads", "If-Match", tag),
+                        ada.ask("POST /absent/g?uploads", "If-None-Match", "*")))
+                .map(Reply::outcome)
+                .containsExactly(
+                        "412 PreconditionFailed", "412 PreconditionFailed", "404 NoSuchKey", "404 NoSuchBucket");
+        assertThat(ada.ask("GET /web?uploads").all("UploadId")).isEmpty();
+        chmod("/web/f", "0600");
+        assertThat(bob.ask("POST /web/f?uploads", "If-None-Match", "*").outcome())
+                .isEqualTo(DENIED);
+        upload(ada, "/web/f", "If-Match", tag).apply(List.of()).ok();
+
+        // It is not stored, since a node of level 13 would make it a header of the object.
+        Function<List<String>, Reply> complete = upload(ada, "/web/g", "If-None-Match", "*");
+        ada.send("PUT /web/g", "between").ok();
+        complete.apply(List.of()).ok();
+    }
+
+    @Test
+    void aConditionAtTheBeginOfAnUpload_holdsForACompletionWithoutOne() {
+        enable();
+        Function<List<String>, Reply> first = upload(ada, "/web/f", "If-None-Match", "*");
+        Function<List<String>, Reply> second = upload(ada, "/web/f", "If-None-Match", "*");
+        String tag = first.apply(List.of()).ok().all("ETag").get(0);
+        first.apply(List.of()).ok();
+        assertThat(second.apply(List.of()).outcome()).isEqualTo("412 PreconditionFailed");
+        assertThat(ada.ask("HEAD /web/f").headers()).doesNotContainKey("if-none-match");
+
+        Function<List<String>, Reply> stale = upload(ada, "/web/f", "If-Match", tag);
+        String newer = ada.send("PUT /web/f", "newer").ok().header("etag");
+        assertThat(stale.apply(List.of()).outcome()).isEqualTo("412 PreconditionFailed");
+        second.apply(List.of("If-Match", newer)).ok();
+
+        // As for a put, the right to replace the object is enough.
+        chmod("/web/f", "0600");
+        assertThat(upload(bob, "/web/f", "If-None-Match", "*").apply(List.of()).outcome())
+                .isEqualTo("412 PreconditionFailed");
+        delete("f");
+        upload(ada, "/web/f", "If-None-Match", "*").apply(List.of()).ok();
     }
 
     @Test

@@ -123,6 +123,8 @@ public enum Feature {
     WAITING_HOLDERS(14),
     /** A multipart upload expires also after a restore, an undelete or a rename has brought it back. */
     RETURNED_UPLOADS(14),
+    /** A multipart upload keeps the conditions of its begin among its headers. Earlier releases would make them the object's. */
+    CONDITIONAL_UPLOADS(14),
     /** A stat tells whether a symlink has led into a snapshot. Stored replies keep that. */
     SNAPSHOT_LINKS(14),
     /** The log has the keys that encrypt the bucket and the archive. */
