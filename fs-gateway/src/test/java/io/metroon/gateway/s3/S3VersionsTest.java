@@ -489,6 +489,35 @@ class S3VersionsTest {
     }
 
     @Test
+    void aRetentionThatEndsDuringAnUpload_givesWayToTheDefault_andTheHoldStays() {
+        enable();
+        ada.send("PUT /web?object-lock", LOCKS).ok();
+        String soon = Xml.millisecond(gateway.clockMillis.get() + 30_000);
+        Function<List<String>, Reply> held = upload(ada, "/web/held", MODE, "COMPLIANCE", UNTIL, soon, HOLD, "ON");
+        Function<List<String>, Reply> plain = upload(ada, "/web/plain", MODE, "COMPLIANCE", UNTIL, soon);
+        gateway.clockMillis.addAndGet(30_000);
+
+        held.apply(List.of()).ok();
+        assertThat(ada.ask("HEAD /web/held").headers())
+                .containsEntry(HOLD, "ON")
+                .doesNotContainKeys(MODE, UNTIL);
+        ada.send(
+                        "PUT /web?object-lock",
+                        LOCKS.replace(
+                                "</ObjectLockEnabled>",
+                                "</ObjectLockEnabled><Rule><DefaultRetention><Mode>GOVERNANCE</Mode><Days>1</Days>"
+                                        + "</DefaultRetention></Rule>"))
+                .ok();
+        String version = "/web/plain?versionId=" + id(plain.apply(List.of()));
+        assertThat(ada.ask("HEAD " + version).headers()).containsEntry(MODE, "GOVERNANCE");
+        assertThat(ada.ask("DELETE " + version).outcome()).isEqualTo(DENIED);
+        assertThat(List.of("PUT /web/late", "POST /web/late?uploads"))
+                .map(request ->
+                        ada.ask(request, MODE, "COMPLIANCE", UNTIL, soon).status())
+                .containsOnly(400);
+    }
+
+    @Test
     void duringALargeRestore_onlyWhatItHasYetToWrite_lacksVersionAndLock() {
         enable();
         ada.send("PUT /web?object-lock", LOCKS).ok();

@@ -36,9 +36,19 @@ record ObjectLocks(Tree tree, VersionStore store) {
     /** The version that a put has made. A retention in its headers takes the place of the bucket's default. */
     ObjectVersion ofNew(VersionedBucket bucket, LookupResult place, Inode file, ObjectInfo put) {
         VersionInfo info = new Versions(tree).head(bucket.top(), place, file).info();
-        Optional<VersionLock> own = ObjectLock.in(put.headers()).map(wanted -> after(info.lock(), wanted));
+        Optional<VersionLock> own = ObjectLock.in(put.headers())
+                .map(wanted -> put.upload().isEmpty() ? wanted : withoutPassedRetention(wanted))
+                .map(wanted -> after(info.lock(), wanted));
         own.ifPresent(lock -> store.lockNew(bucket.top(), place, file, lock));
         return bucket.describe(own.map(info::with).orElse(info), false);
+    }
+
+    /** The date of an upload was ahead at its begin, and its completion can't name another. */
+    private ObjectLock withoutPassedRetention(ObjectLock wanted) {
+        Long until = wanted.untilMillis();
+        return until != null && until <= tree.stampMillis()
+                ? new ObjectLock(wanted.mode(), null, wanted.held())
+                : wanted;
     }
 
     /** {@code key} is absent if it has no versions. */
