@@ -188,10 +188,13 @@ public final class S3Gate implements Gate, Facade {
         // AWS's SDKs keep this id in their retries. Without it, the winner of a race whose node died would be told that
         // it lost, and the sender of a completion that there is no such upload.
         String invocation = request.header("amz-sdk-invocation-id");
-        boolean completes =
-                request.method().equals(HttpMethod.POST) && request.query().containsKey("uploadId");
-        if ((completes || headers.contains(HttpHeaders.IF_MATCH) || headers.contains(HttpHeaders.IF_NONE_MATCH))
-                && INVOCATION.matcher(invocation).matches()) {
+        // The other requests of an upload may repeat its condition and its id, but a key stands for one request.
+        boolean hasId = request.query().containsKey("uploadId");
+        boolean completes = hasId && request.method().equals(HttpMethod.POST);
+        boolean conditional = !hasId
+                && !request.query().containsKey("uploads")
+                && (headers.contains(HttpHeaders.IF_MATCH) || headers.contains(HttpHeaders.IF_NONE_MATCH));
+        if ((completes || conditional) && INVOCATION.matcher(invocation).matches()) {
             headers.set(HeaderNames.IDEMPOTENCY_KEY, "s3:" + invocation);
         }
     }

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.LongFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
@@ -493,6 +494,27 @@ class S3Test {
                     .isEqualTo("404 NoSuchUpload");
             assertThat(s3.ask("GET /bucket").all("Size")).isEqualTo(later.equals("PUT") ? List.of("0") : List.of());
         }
+    }
+
+    @Test
+    void theRequestsOfAnUpload_mayShareAConditionAndAnInvocationId() {
+        String[] shared = {
+            "If-Match",
+            s3.ask("PUT /bucket/f").ok().header("etag"),
+            "amz-sdk-invocation-id",
+            UUID.randomUUID().toString()
+        };
+        Supplier<String> begin = () -> "/bucket/f?uploadId="
+                + s3.ask("POST /bucket/f?uploads", shared).ok().all("UploadId").get(0);
+        s3.ask("DELETE " + begin.get(), shared).ok();
+        String upload = begin.get();
+        String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"
+                + s3.send("PUT " + upload + "&partNumber=1", "part", shared)
+                        .ok()
+                        .header("etag")
+                + "</ETag></Part></CompleteMultipartUpload>";
+        s3.send("POST " + upload, parts, shared).ok();
+        assertThat(s3.ask("GET /bucket/f").body()).isEqualTo("part");
     }
 
     @Test
