@@ -16,11 +16,12 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 
 /** PutObject, CopyObject, DeleteObject and DeleteObjects. */
 final class ObjectWrites {
+    private static final List<String> DELETE_FIELDS = List.of("Key", "VersionId", "ETag");
+
     private ObjectWrites() {}
 
     static Future<Response> put(S3Call call) {
@@ -90,8 +91,11 @@ final class ObjectWrites {
             }
         }
         call.exchange().hold(deletes.stream().map(Command.Keyed::operation).toList());
+        if (sent.stream().anyMatch(object -> object.containsKey("ETag"))) {
+            call.request().setIdempotencyKey(call.exchange().headers());
+        }
         return call.exchange()
-                .execute(new Command.Batch(deletes), Buffer.buffer())
+                .execute(new Command.Batch(deletes), identity(sent))
                 .map(answer -> {
                     List<Reply.Result> results = ((Reply.Results) call.accepted(answer.reply(), false)).items();
                     for (int i = 0; i < results.size(); i++) {
@@ -106,8 +110,16 @@ final class ObjectWrites {
                 });
     }
 
+    /** Equal only for the same deletes, since stored results are reported by their position. No text in XML has a NUL. */
+    private static Buffer identity(List<Map<String, String>> objects) {
+        Buffer all = Buffer.buffer();
+        objects.forEach(
+                object -> DELETE_FIELDS.forEach(field -> all.appendString(object.getOrDefault(field, "") + '\0')));
+        return all;
+    }
+
     private static ObjectChange delete(S3Call call, Map<String, String> object) {
-        if (!Set.of("Key", "VersionId", "ETag").containsAll(object.keySet())) {
+        if (!DELETE_FIELDS.containsAll(object.keySet())) {
             throw S3Error.NOT_IMPLEMENTED.because("the only condition of a delete is the ETag");
         }
         S3Request request = call.request();

@@ -40,8 +40,6 @@ public final class S3Gate implements Gate, Facade {
     /** S3's clients can't learn the outcome of a change later, so a request waits out a failover. Most give up after 30 to 60 s. */
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
-    private static final Pattern INVOCATION = Pattern.compile("[\\w-]{32,64}");
-
     /** Where compose files, load balancers and {@code mc ready} ask MinIO. */
     private static final Pattern HEALTH = Pattern.compile("health/(live|ready|cluster|cluster/read)");
 
@@ -185,17 +183,14 @@ public final class S3Gate implements Gate, Facade {
                         HttpHeaders.CONTENT_MD5,
                         HeaderNames.IDEMPOTENCY_KEY)
                 .forEach(headers::remove);
-        // AWS's SDKs keep this id in their retries. Without it, the winner of a race whose node died would be told that
-        // it lost, and the sender of a completion that there is no such upload.
-        String invocation = request.header("amz-sdk-invocation-id");
         // The other requests of an upload may repeat its condition and its id, but a key stands for one request.
         boolean hasId = request.query().containsKey("uploadId");
         boolean completes = hasId && request.method().equals(HttpMethod.POST);
         boolean conditional = !hasId
                 && !request.query().containsKey("uploads")
                 && (headers.contains(HttpHeaders.IF_MATCH) || headers.contains(HttpHeaders.IF_NONE_MATCH));
-        if ((completes || conditional) && INVOCATION.matcher(invocation).matches()) {
-            headers.set(HeaderNames.IDEMPOTENCY_KEY, "s3:" + invocation);
+        if (completes || conditional) {
+            request.setIdempotencyKey(headers);
         }
     }
 

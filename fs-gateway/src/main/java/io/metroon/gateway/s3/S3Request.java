@@ -1,5 +1,6 @@
 package io.metroon.gateway.s3;
 
+import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpDate;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.PercentCoding;
@@ -43,6 +44,7 @@ record S3Request(
 
     private static final int KEY_BYTES_MAX = 1024;
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w.-]+");
+    private static final Pattern INVOCATION = Pattern.compile("[\\w-]{32,64}");
     private static final Set<String> SUBRESOURCES = Set.of(
             ("abac accelerate acl analytics annotation attributes cors delete encryption intelligent-tiering inventory "
                             + "legal-hold lifecycle list-type location logging metadataAnnotationTable metadataConfiguration "
@@ -156,6 +158,17 @@ record S3Request(
         return headers.contains(HttpHeaders.AUTHORIZATION)
                 || Stream.of("X-Amz-Algorithm", "X-Amz-Signature", SignatureV2.KEY_ID)
                         .anyMatch(query::containsKey);
+    }
+
+    /**
+     * Makes the id that AWS's SDKs keep in their retries the idempotency key of the exchange. Without it, the winner of a race whose node died would be told that
+     * it lost, and the sender of a completion that there is no such upload.
+     */
+    void setIdempotencyKey(MultiMap ofExchange) {
+        String invocation = header("amz-sdk-invocation-id");
+        if (INVOCATION.matcher(invocation).matches()) {
+            ofExchange.set(HeaderNames.IDEMPOTENCY_KEY, "s3:" + invocation);
+        }
     }
 
     /** Programs join an empty prefix and a name to {@code /name}. As in MinIO, that is the key {@code name}. */

@@ -394,6 +394,27 @@ class S3Test {
     }
 
     @Test
+    void aRetriedDeleteOfSeveralWithACondition_getsItsFirstAnswer() {
+        String delete = "<Delete><Object><Key>g</Key></Object><Object><Key>f</Key><ETag>"
+                + s3.send("PUT /bucket/f", "same").ok().header("etag") + "</ETag></Object></Delete>";
+        String[] retried = {"amz-sdk-invocation-id", UUID.randomUUID().toString()};
+        String first = s3.send("POST /bucket?delete", delete, retried).ok().body();
+        for (String later : List.of("same", "other")) {
+            s3.send("PUT /bucket/f", later).ok();
+            assertThat(s3.send("POST /bucket?delete", delete, retried).body()).isEqualTo(first);
+            assertThat(s3.ask("GET /bucket/f").body()).isEqualTo(later);
+        }
+        assertThat(s3.send("POST /bucket?delete", delete.replace(">g<", ">h<"), retried)
+                        .status())
+                .isEqualTo(400);
+
+        // One without a condition takes none of the cluster's idempotency keys.
+        s3.send("POST /bucket?delete", "<Delete><Object><Key>f</Key></Object></Delete>", retried)
+                .ok();
+        assertThat(s3.ask("HEAD /bucket/f").status()).isEqualTo(404);
+    }
+
+    @Test
     void aCompletionAndACopy_moveNoBytes_andTheCompletionCanBeRepeated() throws IOException {
         List<String> parts = List.of("x".repeat(5 << 20), LARGE);
         String upload = "/bucket/d/f?uploadId="
