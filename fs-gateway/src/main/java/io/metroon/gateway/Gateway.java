@@ -177,7 +177,7 @@ public final class Gateway {
         addPort(config.port(), true, main.router(facades), main);
         lifecycle = s3 == null ? null : new Lifecycle(vertx, service, s3.root(), Clock.systemUTC());
         if (s3 != null) {
-            NamespaceService retrying = new RetryingNamespace(service);
+            RetryingNamespace retrying = new RetryingNamespace(service);
             S3Gate gate = new S3Gate(s3, authenticator, retrying, rest::ready);
             Dispatcher objects = dispatchers.apply(gate, retrying);
             // As AWS, without HTTP/2: clients sign headers that it doesn't have.

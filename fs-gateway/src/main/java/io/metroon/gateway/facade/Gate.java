@@ -1,6 +1,7 @@
 package io.metroon.gateway.facade;
 
 import io.metroon.gateway.http.Sender;
+import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.model.Caller;
 import io.vertx.core.Future;
 import io.vertx.core.MultiMap;
@@ -24,6 +25,11 @@ public interface Gate {
 
     /** Checks the head of a request, before its body is read. Fails as an {@link Action} does. */
     Future<Admitted> admit(HttpServerRequest request, Sender sender, Resource resource);
+
+    /** The namespace of one request, without a caller. */
+    default NamespaceService namespaceOf(HttpServerRequest request, NamespaceService ofPort) {
+        return ofPort;
+    }
 
     /** Adds the headers that all responses of the port have. */
     void addHeaders(HttpServerRequest request, Resource resource, MultiMap response);

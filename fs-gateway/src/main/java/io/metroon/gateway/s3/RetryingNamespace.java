@@ -22,6 +22,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -36,13 +37,29 @@ public final class RetryingNamespace implements NamespaceService {
             CompletableFuture.delayedExecutor(PAUSE.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
 
     private final NamespaceService service;
-    private final Deque<Lane> idle = new ConcurrentLinkedDeque<>();
+    private final Deque<Lane> idle;
+    private final BooleanSupplier abandoned;
 
     /** Each lane is a session of its own, so that one which has expired is simply dropped. */
     private record Lane(String name, long number) {}
 
     public RetryingNamespace(NamespaceService service) {
+        this(service, new ConcurrentLinkedDeque<>(), () -> false);
+    }
+
+    private RetryingNamespace(NamespaceService service, Deque<Lane> idle, BooleanSupplier abandoned) {
         this.service = service;
+        this.idle = idle;
+        this.abandoned = abandoned;
+    }
+
+    /**
+     * The same for one request, which repeats nothing once its client has left: that client may have written the key again.
+     *
+     * @param hasLeft called on any thread
+     */
+    RetryingNamespace forRequest(BooleanSupplier hasLeft) {
+        return new RetryingNamespace(service, idle, hasLeft);
     }
 
     @Override
@@ -87,7 +104,11 @@ public final class RetryingNamespace implements NamespaceService {
                     return until(deadline).compareTo(PAUSE) <= 0
                             ? unknown()
                             : CompletableFuture.completedFuture(key)
-                                    .thenComposeAsync(same -> attempt(command, same, deadline, true), AFTER_PAUSE);
+                                    .thenComposeAsync(
+                                            same -> abandoned.getAsBoolean()
+                                                    ? unknown()
+                                                    : attempt(command, same, deadline, true),
+                                            AFTER_PAUSE);
                 })
                 .thenCompose(Function.identity());
     }

@@ -45,7 +45,7 @@ public final class S3Gate implements Gate, Facade {
 
     private final S3Config config;
     private final Authenticator authenticator;
-    private final NamespaceService service;
+    private final RetryingNamespace service;
     private final Expiries expiries;
     private final Function<Exchange, Future<Response>> ready;
     private final S3cmdSums sums = new S3cmdSums();
@@ -57,7 +57,7 @@ public final class S3Gate implements Gate, Facade {
     public S3Gate(
             S3Config config,
             Authenticator authenticator,
-            NamespaceService service,
+            RetryingNamespace service,
             Function<Exchange, Future<Response>> ready) {
         this.ready = ready;
         expiries = new Expiries(service);
@@ -74,6 +74,15 @@ public final class S3Gate implements Gate, Facade {
     @Override
     public Duration timeout(Duration byDefault) {
         return TIMEOUT;
+    }
+
+    @Override
+    public NamespaceService namespaceOf(HttpServerRequest http, NamespaceService ofPort) {
+        return namespaceOf(http);
+    }
+
+    private NamespaceService namespaceOf(HttpServerRequest http) {
+        return service.forRequest(http.response()::closed);
     }
 
     @Override
@@ -104,7 +113,7 @@ public final class S3Gate implements Gate, Facade {
         if (proof == null) {
             return Future.succeededFuture(new Admitted(
                     Optional.empty(),
-                    exchange -> isForm ? form(request, exchange) : unsigned(request, exchange, http)));
+                    exchange -> isForm ? form(request, exchange, http) : unsigned(request, exchange, http)));
         }
         return identify(proof, sender.client())
                 .map(caller -> new Admitted(
@@ -164,15 +173,15 @@ public final class S3Gate implements Gate, Facade {
         boolean forbidden = !config.publicWrites() && !exchange.isRead();
         Throwable refusal = S3Error.ACCESS_DENIED.because((forbidden ? "s3.publicWrites is off" : "this is not public")
                 + ", so the request must be signed: \"metroon s3 key create\" makes a key");
-        return new PublicAccess(service, new S3Call(request, null, exchange, expiries, null), refusal)
+        return new PublicAccess(namespaceOf(http), new S3Call(request, null, exchange, expiries, null), refusal)
                 .answer(Operation.of(request, exchange.has(Feature.VERSIONS)), http);
     }
 
-    private Future<Response> form(S3Request request, Exchange exchange) {
+    private Future<Response> form(S3Request request, Exchange exchange, HttpServerRequest http) {
         return new FormUpload(request, exchange, expiries)
                 .answer(proof -> identify(proof, exchange.client())
-                        .map(caller ->
-                                caller.map(user -> exchange.as(user, service)).orElse(exchange)));
+                        .map(caller -> caller.map(user -> exchange.as(user, namespaceOf(http)))
+                                .orElse(exchange)));
     }
 
     /** Leaves the exchange only the headers that mean the same to it. */

@@ -255,7 +255,8 @@ public final class Dispatcher {
             Gate.Admitted admitted,
             Duration timeout) {
         Optional<Caller> caller = admitted.caller();
-        NamespaceService seen = caller.map(service::as).orElse(service);
+        NamespaceService own = gate.namespaceOf(request, service);
+        NamespaceService seen = caller.map(own::as).orElse(own);
         String at = request.getHeader(HeaderNames.AT);
         if (at != null) {
             if (!resource.readsThePast(request.method())) {
@@ -270,7 +271,7 @@ public final class Dispatcher {
                 Vertx.currentContext(),
                 resource,
                 seen,
-                caller.isEmpty() && at == null ? contents : contents.through(seen),
+                seen.equals(service) ? contents : contents.through(seen),
                 bounds,
                 timeout,
                 caller,

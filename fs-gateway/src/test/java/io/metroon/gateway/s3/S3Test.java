@@ -14,6 +14,8 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -412,6 +414,29 @@ class S3Test {
         s3.send("POST /bucket?delete", "<Delete><Object><Key>f</Key></Object></Delete>", retried)
                 .ok();
         assertThat(s3.ask("HEAD /bucket/f").status()).isEqualTo(404);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"DELETE, 0", "PUT, 1"})
+    void aChangeWhoseClientHasLeft_isNotSentAgain(String method, int size) throws IOException, InterruptedException {
+        s3.send("PUT /bucket/f", "kept").ok();
+        gateway.service.fail(ServiceException.Kind.OUTCOME_UNKNOWN);
+        int seen = gateway.service.commandsSeen();
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), s3.port())) {
+            socket.getOutputStream()
+                    .write(ObjectKey.bytes(s3.sign(method + " /bucket/f", "x".repeat(size), options -> {})));
+            for (int waits = 0; gateway.service.commandsSeen() < seen + 2; waits++) {
+                assertThat(waits).as("waits for a second attempt").isLessThan(1000);
+                Thread.sleep(10);
+            }
+        }
+        for (int waits = 0; gateway.service.commandsSeen() > seen; waits++) {
+            assertThat(waits).as("waits for the last attempt").isLessThan(10);
+            seen = gateway.service.commandsSeen();
+            Thread.sleep(300);
+        }
+        gateway.service.fail(null);
+        assertThat(s3.ask("GET /bucket/f").body()).isEqualTo("kept");
     }
 
     @Test
