@@ -36,7 +36,7 @@ final class Completion {
 
     private final List<Part> parts = new ArrayList<>();
 
-    private record Part(String name, long size, ObjectInfo info) {}
+    private record Part(String name, long size, ObjectInfo info, Map<String, String> said) {}
 
     Completion(Multipart upload) {
         this.upload = upload;
@@ -95,7 +95,7 @@ final class Completion {
                                 .equals(sum.value()))
                         .orElse(true)) {
             call.exchange().keep(stored.heapBytes());
-            parts.add(new Part(stored.key(), stored.size(), info));
+            parts.add(new Part(stored.key(), stored.size(), info, said));
             named.remove(stored.key());
         }
         return !named.isEmpty();
@@ -130,8 +130,10 @@ final class Completion {
         Optional<Algorithm> sent = Algorithm.in(request);
         String type =
                 Objects.requireNonNullElse(headers.remove(ObjectChecksum.TYPE_HEADER), ObjectChecksum.FULL_OBJECT);
-        Optional<ObjectChecksum> checksum = Optional.ofNullable(headers.remove(Multipart.ALGORITHM_HEADER))
-                .map(Algorithm::named)
+        Optional<Algorithm> announced =
+                Optional.ofNullable(headers.remove(Multipart.ALGORITHM_HEADER)).map(Algorithm::named);
+        announced.ifPresent(this::requireNamedChecksums);
+        Optional<ObjectChecksum> checksum = announced
                 .or(() -> sent)
                 .flatMap(
                         algorithm -> checksum(algorithm, algorithm.isCrc() && type.equals(ObjectChecksum.FULL_OBJECT)));
@@ -164,6 +166,19 @@ final class Completion {
         long size = parts.stream().mapToLong(Part::size).sum();
         if (!expected.isEmpty() && !expected.equals(Long.toString(size))) {
             throw S3Error.INVALID_REQUEST.because("the parts have " + size + " bytes, not " + expected);
+        }
+    }
+
+    /** A part that came without the checksum that the request names was never checked. Copied parts have none, and no MD5 as their ETag. */
+    private void requireNamedChecksums(Algorithm algorithm) {
+        for (Part part : parts) {
+            if (!part.said().getOrDefault(algorithm.element(), "").isBlank()
+                    && part.info().etag().length() == MD5_DIGITS
+                    && ObjectChecksum.of(part.info())
+                            .filter(sum -> sum.algorithm() == algorithm)
+                            .isEmpty()) {
+                throw invalid(part.name());
+            }
         }
     }
 

@@ -563,6 +563,45 @@ class S3Test {
         assertThat(s3.ask("GET /bucket/f").body()).isEqualTo("part");
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "CRC32, CRC32, part, 200",
+        "CRC32, CRC32, other, 400 InvalidPart",
+        "CRC32, none, other, 400 InvalidPart",
+        "CRC32, SHA1, other, 400 InvalidPart",
+        "CRC32, none, '', 200",
+        "CRC32, copy, '', 200",
+        "CRC32, copy, part, 200",
+        "'', none, part, 200"
+    })
+    void aCompletion_namesNoChecksumOfItsUploadThatASentPartLacks(
+            String begunWith, String sentWith, String named, String outcome) {
+        s3.send("PUT /bucket/source", "part", "x-amz-checksum-crc32", crc32("part"))
+                .ok();
+        String upload = "/bucket/f?uploadId="
+                + s3.ask("POST /bucket/f?uploads", "x-amz-checksum-algorithm", begunWith)
+                        .ok()
+                        .all("UploadId")
+                        .get(0);
+        String put = "PUT " + upload + "&partNumber=1";
+        Reply part = switch (sentWith) {
+            case "none" -> s3.send(put, "part");
+            case "copy" -> s3.ask(put, "x-amz-copy-source", "bucket/source");
+            default ->
+                s3.send(
+                        put,
+                        "part",
+                        "x-amz-checksum-" + sentWith,
+                        Base64.getEncoder().encodeToString(sum(Algorithm.named(sentWith), "part")));
+        };
+        assertThat(part.ok().all("ChecksumCRC32")).isEmpty();
+        String parts = "<CompleteMultipartUpload><Part><PartNumber>1</PartNumber><ETag>"
+                + s3.ask("GET " + upload).all("ETag").get(0) + "</ETag>"
+                + (named.isEmpty() ? "" : "<ChecksumCRC32>" + crc32(named) + "</ChecksumCRC32>")
+                + "</Part></CompleteMultipartUpload>";
+        assertThat(s3.send("POST " + upload, parts).outcome()).isEqualTo(outcome);
+    }
+
     @Test
     void uploads_areListedByKeyAndTime_andEndWithTheirBucket() {
         List<String> ids = new ArrayList<>();
