@@ -18,6 +18,9 @@ public record Head(VersionInfo info, long began, boolean byAppend, long restored
     /** Of a name that is about to go, and of which nothing more is to be kept. */
     static final Head GONE = finished(new VersionInfo(VersionChange.NO_ID, false, 0, 0, "", false, VersionLock.NONE));
 
+    /** When a version began that has the appends of several users. Only appends continue it, so none replaces another's bytes unkept. */
+    static final long BEFORE_ALL_HANDLES = 1;
+
     /** One that no write continues. */
     public static Head finished(VersionInfo info) {
         return new Head(info, 0, false, 0, 0);

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 /**
  * Decides when the version of a path ends and the next begins. Apply thread only.
  *
- * <p>A program writes a file in many commands, and only their result is worth keeping. So a write continues a version of the same user if it comes
- * through a handle that was open when that began, or appends after an append; but not after a minute's rest or a put, and not if it cuts bytes off.
+ * <p>A program writes a file in many commands, and only their result is worth keeping. So a write continues a version if it comes through a handle
+ * of the same user that was open when that began, or appends after anybody's append; but not after a minute's rest or a put, and not if it cuts bytes off.
  * In a locked version it must also replace no byte.
  */
 public final class PathHistory {
@@ -176,15 +176,20 @@ public final class PathHistory {
         if (position.deletion() != null) {
             end(position, place, file, Tree.Fate.UNDECIDED);
         } else if (continues(head, place.path(), write) && !lacksLock(position, head)) {
+            long began = isOwn(head) ? head.began() : Head.BEFORE_ALL_HANDLES;
             store.saveHead(
                     position.top(),
                     place,
-                    new Head(head.info().writtenAt(tree.nowNanos()), head.began(), head.byAppend(), 0, 0));
+                    new Head(head.info().writtenAt(tree.nowNanos()), began, head.byAppend(), 0, 0));
             return;
         } else {
             keep(position, place, file, head.info(), Tree.Fate.UNDECIDED);
         }
         begin(position, place, EntryType.FILE, write == Write.APPENDS && file.size() > 0, write == Write.PUTS);
+    }
+
+    private boolean isOwn(Head head) {
+        return head.info().user().equals(user());
     }
 
     private boolean lacksLock(Position position, Head head) {
@@ -196,7 +201,6 @@ public final class PathHistory {
         if (head.began() == 0
                 || write == Write.CUTS
                 || write == Write.PUTS
-                || !head.info().user().equals(user())
                 || !tree.cause().isVisible()
                 || Math.abs(tree.nowNanos() - head.info().writtenNanos()) >= REST_NANOS) {
             return false;
@@ -204,7 +208,7 @@ public final class PathHistory {
         byte[] handle = path.anchor() instanceof Anchor.Handle open
                 ? tree.rows().get(new LeaseKey.Handle(open.lease(), open.id()))
                 : null;
-        boolean wasOpen = handle != null && RowFormat.revision(handle) <= head.began();
+        boolean wasOpen = handle != null && RowFormat.revision(handle) <= head.began() && isOwn(head);
         return head.info().lock().retention() == null
                 ? wasOpen || (write == Write.APPENDS && head.byAppend())
                 : wasOpen && write != Write.OVERWRITES;

@@ -198,6 +198,8 @@ class VersionsModelTest {
             if (wasPut || !user.equals(writer)) {
                 kept.add(writer + " " + ObjectKey.text(tester.range("/v/f")));
             }
+            // Another user's append may continue a version, and loses no byte.
+            boolean appends = user.equals(writer) && random.nextBoolean();
             writer = user;
             wasPut = random.nextInt(4) == 0;
             String text = "s" + step;
@@ -207,7 +209,7 @@ class VersionsModelTest {
                             ? content("/v/f", text)
                             : write(
                                     random.nextInt(4) == 0 ? path("/v/f") : Objects.requireNonNull(handles.get(user)),
-                                    random.nextBoolean() ? Command.Write.APPEND : 0,
+                                    appends ? Command.Write.APPEND : 0,
                                     new Command.Data.Bytes(bytes(text)))));
         }
         History history = new History(tester, Caller.ROOT);

@@ -123,12 +123,14 @@ class VersionsTest {
     }
 
     @Test
-    void noVersion_isContinuedByAnotherUser() {
+    void theAppendsOfSeveralUsers_areOneVersion_whichNoHandleOverwrites() {
         tester.must(content("/v/f", "a"), chmod("/v/f", 0666));
-        Stream.of("ada", "ada", "bob")
+        FilePath handle = open("/v/f", false);
+        tester.must(write("/v/f", Command.Write.APPEND, "b"));
+        Stream.of("ada", "bob", "ada")
                 .forEach(user -> tester.must(by(user, write("/v/f", Command.Write.APPEND, user))));
-        assertThat(root.contents("/v/f")).containsExactly("aadaadabob", "aadaada", "a");
-        assertThat(root.list("/v/f")).extracting(one -> one.info().user()).containsExactly("bob", "ada", "");
+        tester.must(through(handle, 2, "ADA"));
+        assertThat(root.contents("/v/f")).containsExactly("abADAbobada", "abadabobada", "a");
     }
 
     @Test
