@@ -254,6 +254,39 @@ class BootstrapTest {
     }
 
     @Test
+    void aReplacedNode_thatRestartsBeforeItHasEverything_isStillNotReady() throws Exception {
+        plan(EpochConfig.Engine.PAXOS, Instant.MAX);
+        start(1, 2, 3);
+        awaitHealth("UP", 1, 2, 3);
+        write(3);
+        stop(3);
+        wipe(3);
+        Path file = root.resolve("3.yaml");
+        NodeConfig roomy = NodeConfigFile.read(file);
+        // No disk has so much headroom, so the node copies nothing.
+        NodeConfigFile.write(
+                file, new NodeConfig(3, roomy.data(), roomy.members(), Integer.MAX_VALUE, null, roomy.content()));
+
+        for (int run = 1; run <= 2; run++) {
+            start(3);
+            assertThat(await().until(
+                                    () -> send(3, "GET", "/health/ready", "").body(),
+                                    health -> health.contains("UP")
+                                            || health.contains("catches up")
+                                            || health.contains("copies the content: it lacks")))
+                    .as("run " + run)
+                    .doesNotContain("UP");
+            stop(3);
+        }
+
+        stopAll();
+        NodeConfigFile.write(file, roomy);
+        start(1, 2, 3);
+        awaitHealth("UP", 1, 2, 3);
+        assertThat(root.resolve("data-3/catching-up")).doesNotExist();
+    }
+
+    @Test
     void aListedLearner_getsNoVote_asAFirstMemberOrLater() throws Exception {
         plan(EpochConfig.Engine.PAXOS, Instant.MAX);
         learners = "1";

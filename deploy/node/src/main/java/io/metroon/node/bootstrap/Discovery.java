@@ -50,6 +50,7 @@ final class Discovery {
 
     private final NodeConfig config;
     private final Plan plan;
+    private final boolean isUnattended;
     private final Consumer<String> onWait;
     private final EmptyDirectory directory;
 
@@ -89,9 +90,10 @@ final class Discovery {
     }
 
     /** {@code onWait} gets the reason after each round that has formatted nothing. */
-    Discovery(NodeConfig config, Plan plan, Consumer<String> onWait) {
+    Discovery(NodeConfig config, Plan plan, boolean isUnattended, Consumer<String> onWait) {
         this.config = config;
         this.plan = plan;
+        this.isUnattended = isUnattended;
         this.onWait = onWait;
         directory = new EmptyDirectory(new NodeDirectory(config.data()));
     }
@@ -217,6 +219,9 @@ final class Discovery {
     }
 
     private Optional<String> format(ClusterId cluster, EpochConfig epoch, String how) throws IOException {
+        if (isUnattended) {
+            directory.markCatchingUp();
+        }
         directory.format(new NodeIdentity(cluster, config.node(), store), plan.secret(), epoch);
         LOG.info("node {} {} cluster {}", config.node(), how, cluster);
         return Optional.empty();

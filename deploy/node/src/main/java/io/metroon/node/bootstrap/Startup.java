@@ -41,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * one thread, which they block.
  *
  * <p>A node in a container reports that it is ready only once the cluster has users. One that was empty also waits until it votes and has
- * all content, so that an orchestrator stops no other node before that. One that misses a disk for content waits for the content too.
+ * all content, however often it restarts, so that an orchestrator stops no other node before that. One that misses a disk for content
+ * waits for the content too.
  */
 public final class Startup {
     private static final Logger LOG = LoggerFactory.getLogger(Startup.class);
@@ -62,6 +63,10 @@ public final class Startup {
 
     private final ListedDisks disks;
     private boolean wasEmpty;
+
+    /** Whether the directory was empty at this start, or at an earlier one that did not complete. */
+    private boolean catchesUp;
+
     private volatile boolean missesDisk;
     private String cluster = PeerKeys.NO_CLUSTER;
     private String logged = "";
@@ -110,7 +115,7 @@ public final class Startup {
 
     /** Formats an empty directory with the help of the peers, in a container or after {@code metroon node init}. */
     public void prepare(Vertx vertx) throws ConfigException, IOException, InterruptedException {
-        EmptyDirectory directory = new EmptyDirectory(new NodeDirectory(config.data()));
+        EmptyDirectory directory = directory();
         Optional<Founding> permitted = directory.permitted();
         if (permitted.isPresent()) {
             // The age of the file was checked by "node init".
@@ -126,6 +131,7 @@ public final class Startup {
         } else if (container != null && !directory.isFormatted()) {
             discover(vertx, container.plan());
         }
+        catchesUp = wasEmpty || (isUnattended() && directory.isCatchingUp());
         OwnCertificates own = ownCertificates();
         if (own != null) {
             cluster = MetaFile.load(new RealDisk(config.data()))
@@ -138,9 +144,13 @@ public final class Startup {
             supervisor.publishLogin(own.ofRoot());
             requireOwnHost(vertx);
         }
-        if (createsRoot() || (wasEmpty && isUnattended())) {
+        if (createsRoot() || (catchesUp && isUnattended())) {
             hold.starting(Optional.of("the node is starting"));
         }
+    }
+
+    private EmptyDirectory directory() {
+        return new EmptyDirectory(new NodeDirectory(config.data()));
     }
 
     /** The node has opened without a disk for content that it had. Call it before the node serves. A single node has nobody to copy from. */
@@ -155,7 +165,7 @@ public final class Startup {
         wasEmpty = true;
         PeerKeys keys = plan.keys(vertx, config);
         supervisor.publish(config, keys.certificates());
-        new Discovery(config, plan, reason -> {
+        new Discovery(config, plan, isUnattended(), reason -> {
                     waiting(reason);
                     supervisor.notifySystemd();
                 })
@@ -202,6 +212,7 @@ public final class Startup {
             }
             TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
         }
+        markCaughtUp();
         // The first request to the peers is slow, and would show them to the operator as unreachable.
         view.status().toCompletableFuture().exceptionally(failure -> null).join();
         hold.starting(Optional.empty());
@@ -230,15 +241,23 @@ public final class Startup {
             if (firstUser != null && createsRoot() && !firstUser.create(service, s3)) {
                 return Optional.of("this node waits until node 1 has created root");
             }
-            if (wasEmpty && !own.votes() && !own.membership().role().equals("learner")) {
+            if (catchesUp && !own.votes() && !own.membership().role().equals("learner")) {
                 return Optional.of("this node catches up");
             }
-            return (wasEmpty || missesDisk) && !own.content().lacksNothing()
+            return (catchesUp || missesDisk) && !own.content().lacksNothing()
                     ? Optional.of(
                             "this node copies the content: it " + own.content().describe())
                     : Optional.empty();
         } catch (CompletionException e) {
             return Optional.of("this node waits for its cluster: " + e.getMessage());
+        }
+    }
+
+    private void markCaughtUp() {
+        try {
+            directory().markCaughtUp();
+        } catch (IOException e) {
+            LOG.warn("the next start will wait for all content again: {}", String.valueOf(e));
         }
     }
 

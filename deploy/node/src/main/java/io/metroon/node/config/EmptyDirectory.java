@@ -26,6 +26,7 @@ import java.util.regex.Pattern;
 public record EmptyDirectory(NodeDirectory directory) {
     private static final String STORE_ID = "store-id";
     private static final String PERMIT = "founding";
+    private static final String CATCHING_UP = "catching-up";
     private static final String LOG = "log";
 
     /** What a refused start, {@link #permit} and a wait for the peers leave. */
@@ -33,7 +34,7 @@ public record EmptyDirectory(NodeDirectory directory) {
             Set.of("place", STORE_ID, STORE_ID + ".tmp", PERMIT, PERMIT + ".tmp");
 
     /** What a crash in {@link #format} leaves. */
-    private static final Pattern HALF_FORMATTED = Pattern.compile("log|secret.*|meta.*");
+    private static final Pattern HALF_FORMATTED = Pattern.compile("log|secret.*|meta.*|" + CATCHING_UP);
 
     public boolean isFormatted() throws IOException {
         return Files.isDirectory(directory.root()) && MetaFile.isFormatted(disk());
@@ -108,13 +109,30 @@ public record EmptyDirectory(NodeDirectory directory) {
         new ClusterBootstrap(identity.cluster(), secret, epoch, Instant.now()).format(identity, directory.root(), 0);
     }
 
+    /** Call it before {@link #format}. Until {@link #markCaughtUp}, each start knows that the node began empty. */
+    public void markCatchingUp() throws IOException {
+        SmallFile.write(disk(), CATCHING_UP, new byte[0]);
+        disk().syncDirectory("");
+    }
+
+    public boolean isCatchingUp() throws IOException {
+        return disk().exists(CATCHING_UP);
+    }
+
+    public void markCaughtUp() throws IOException {
+        delete(CATCHING_UP);
+    }
+
     /** Makes sure that a formatted directory never counts as empty again, whatever else it loses. */
     public void markUsed() throws IOException {
-        for (String name : List.of(STORE_ID, PERMIT)) {
-            if (disk().exists(name)) {
-                disk().delete(name);
-                disk().syncDirectory("");
-            }
+        delete(STORE_ID);
+        delete(PERMIT);
+    }
+
+    private void delete(String name) throws IOException {
+        if (disk().exists(name)) {
+            disk().delete(name);
+            disk().syncDirectory("");
         }
     }
 
