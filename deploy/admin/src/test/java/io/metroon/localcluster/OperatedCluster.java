@@ -208,6 +208,11 @@ final class OperatedCluster implements AutoCloseable {
         must(node, "POST", "/v1/cluster/cut", "{\"seconds\":" + seconds + "}");
     }
 
+    /** What the requests of other nodes to this one pass through. */
+    Relay relay(int node) {
+        return machine(node).relay;
+    }
+
     void resume(int node) {
         machine(node).relay.release();
         machine(node).paused = false;

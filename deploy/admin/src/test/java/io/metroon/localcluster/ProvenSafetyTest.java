@@ -129,6 +129,52 @@ class ProvenSafetyTest {
         cluster.must(1, "DELETE", MEMBERS + 3, "");
     }
 
+    private String rehearse(int asked, int leaving) {
+        return cluster.answered(asked, "DELETE", MEMBERS + leaving + "?dryRun=true", "")
+                .toString();
+    }
+
+    @Test
+    void aVoterThatOnlyConsensusHears_keepsARunningOneFromLeaving() throws IOException {
+        start(3);
+        cluster.must(1, "DELETE", MEMBERS + "2?dryRun=true", "");
+
+        cluster.relay(3).hold();
+
+        assertThat(cluster.answered(1, "DELETE", MEMBERS + 2, "").toString())
+                .startsWith("409")
+                .contains("node 3 does not answer");
+    }
+
+    @Test
+    void aVoterInDoubtOrInQuarantine_keepsASoundOneFromLeaving_butNotALostOne() throws IOException {
+        start(3);
+        cluster.stop(1);
+        byte[] none = new byte[0];
+        long missed = soon().until(() -> cluster.call(2, "PUT", "/v1/content/missed", none), OperatedCluster.Answer::ok)
+                .json()
+                .path("version")
+                .asLong();
+        cluster.stop(3);
+        System.setProperty("metroon.refuseRevisions", Long.toString(missed));
+        try {
+            cluster.start(1);
+        } finally {
+            System.clearProperty("metroon.refuseRevisions");
+        }
+        soon().until(() -> cluster.alarms(1).contains("have not confirmed its state"));
+
+        soon().until(() -> rehearse(2, 2), said -> !said.contains("node 1 does not answer"));
+        assertThat(rehearse(2, 2)).startsWith("409").contains("node 1 is in doubt");
+        cluster.must(2, "DELETE", MEMBERS + "3?dryRun=true", "");
+
+        cluster.start(3);
+        cluster.awaitReady(3);
+        soon().until(() -> cluster.alarms(1).contains("the state of this node is wrong"));
+        assertThat(rehearse(2, 3)).startsWith("409");
+        cluster.must(2, "DELETE", MEMBERS + 1, "");
+    }
+
     @Test
     void aLookThatOutlastsTheTimeoutOfACommand_isWaitedFor_alsoIfTheMemberHangs() throws Exception {
         start(4);

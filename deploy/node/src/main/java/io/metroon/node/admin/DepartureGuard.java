@@ -139,7 +139,7 @@ public final class DepartureGuard {
     private Seen see(Look look, long revision, long settledNanos) throws IOException {
         int leaving = look.question.leaving;
         boolean anyLoss = look.question.anyLoss;
-        Copies copies = copies();
+        Copies copies = copiesFor(leaving, settledNanos);
         if (copies.cannotLeave(leaving)) {
             return new Seen(Departure.FREE, copies, Optional.empty(), Optional.empty(), System.nanoTime());
         }
@@ -209,6 +209,20 @@ public final class DepartureGuard {
 
     private Copies copies() {
         return new Copies(cluster.status().toCompletableFuture().join().nodes());
+    }
+
+    /** Asks again while too few of the others have answered: a sound node may miss the short deadline of one status. */
+    private Copies copiesFor(int leaving, long untilNanos) {
+        Copies copies = copies();
+        while (!copies.cannotLeave(leaving)
+                && copies.lacksAnswersWithout(leaving)
+                && System.nanoTime() - untilNanos < 0) {
+            LockSupport.parkNanos(POLL_NANOS);
+            Copies again = copies();
+            // Nor does that make the member itself a lost one.
+            copies = again.isRunningVoter(leaving) ? again : copies;
+        }
+        return copies;
     }
 
     private String judge(Seen seen, int leaving, Consent consent) {

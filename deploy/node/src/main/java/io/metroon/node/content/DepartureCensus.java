@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
@@ -86,14 +85,21 @@ public final class DepartureCensus {
 
     /** Probes the disks. Returns why the other voters could not go on; empty if they could. */
     public Optional<String> againstQuorum() throws ContentStoreException {
-        SortedMap<Integer, String> failed = parts.exams.ofDisks(answering.values().stream()
+        List<Peer> others = answering.values().stream()
                 .filter(peer -> peer.node() != leaving)
-                .toList());
+                .toList();
+        Map<Integer, String> failed = parts.exams.ofDisks(others);
         if (copies.member(leaving)
                 .filter(node -> node.answers() && node.writes())
                 .isEmpty()) {
             // It is no better than they are, and must be replaceable beside a full node.
             failed.values().removeIf(finding -> finding.startsWith(NodeExams.NO_WRITES));
+        }
+        if (copies.needsTrustWithout(leaving)) {
+            List<Peer> passed = others.stream()
+                    .filter(peer -> !failed.containsKey(peer.node()))
+                    .toList();
+            parts.exams.ofTrust(passed).forEach(failed::putIfAbsent);
         }
         return copies.againstQuorumWithout(leaving, failed);
     }

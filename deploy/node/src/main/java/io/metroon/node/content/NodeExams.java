@@ -47,6 +47,7 @@ final class NodeExams {
     private static final String PATH = "/peer/v1/exam";
     private static final String TEXT = "text/plain";
     private static final String DISKS = "disks";
+    private static final String TRUST = "trust";
     private static final String READ = "read-";
     private static final String BUSY = "busy";
     private static final int NOT_FOUND = 404;
@@ -82,6 +83,11 @@ final class NodeExams {
     /** Probes the disks of this node and of others. Returns the findings about those that can't vote or write, by node. Blocks. */
     SortedMap<Integer, String> ofDisks(List<Peer> others) throws ContentStoreException {
         return findings(others, DISKS);
+    }
+
+    /** The same about those that are in doubt or quarantined. */
+    SortedMap<Integer, String> ofTrust(List<Peer> others) throws ContentStoreException {
+        return findings(others, TRUST);
     }
 
     /** The same for the namespace, which has the names and the small files. With {@code read}, each node verifies all of it. */
@@ -127,6 +133,10 @@ final class NodeExams {
     private synchronized CompletionStage<String> own(String exam) {
         if (exam.equals(DISKS)) {
             return disks.prove().thenApplyAsync(this::findingOfDisks, NodeExams::onNewThread);
+        }
+        if (exam.equals(TRUST)) {
+            return CompletableFuture.completedFuture(
+                    replica.isTrusted() ? "" : "is in doubt, is quarantined, or still reads its log");
         }
         if (!running.containsKey(exam)) {
             if (running.size() >= RUNNING_MAX && !running.values().removeIf(CompletableFuture::isDone)) {

@@ -122,5 +122,9 @@ public record ClusterStatus(
         public boolean answers() {
             return !role.equals("unreachable");
         }
+
+        public boolean isQuarantined() {
+            return role.equals("quarantined");
+        }
     }
 }

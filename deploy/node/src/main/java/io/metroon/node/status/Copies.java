@@ -1,5 +1,6 @@
 package io.metroon.node.status;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -79,27 +80,48 @@ public record Copies(List<ClusterStatus.Node> members) {
      * can lose as many disks as before. One that is lost must not: that would only delay its replacement.
      */
     public long neededWithout(int number) {
-        long wanted =
-                member(number).filter(node -> node.votes() && node.answers()).isPresent()
-                        ? (voters().size() + 1) / 2
-                        : 1;
+        long wanted = isRunningVoter(number) ? (voters().size() + 1) / 2 : 1;
         return Math.max(1, Math.min(wanted, without(number).count(ClusterStatus.Node::answers)));
     }
 
+    public boolean isRunningVoter(int number) {
+        return member(number).filter(node -> node.votes() && node.answers()).isPresent();
+    }
+
+    /** Whether others count only with a state that is trusted. A lost or quarantined member must be replaceable beside one without. */
+    public boolean needsTrustWithout(int number) {
+        return isRunningVoter(number) && !member(number).orElseThrow().isQuarantined();
+    }
+
+    /** Whether a running voter must stay because too few of the others have answered. */
+    public boolean lacksAnswersWithout(int number) {
+        Copies others = without(number);
+        return isRunningVoter(number) && others.count(ClusterStatus.Node::answers) < others.majority();
+    }
+
     /**
-     * Why the other voters are no majority of their own, although they answer; empty if they are. Consensus looks after those that don't answer.
+     * Why the other voters are no majority of their own; empty if they are. One that is silent keeps only a running voter from leaving.
+     * If the member is lost, consensus looks after those that don't answer.
      *
-     * @param failed what is wrong with the disks of a node, by its number
+     * @param failed what a probe has found wrong with a node, by its number
      */
     public Optional<String> againstQuorumWithout(int number, Map<Integer, String> failed) {
         Copies others = without(number);
-        List<String> reasons = others.voters().stream()
-                .filter(node -> failed.containsKey(node.number()))
-                .map(node -> "node " + node.id() + ' ' + failed.get(node.number()))
-                .toList();
-        boolean isEnough = others.count(ClusterStatus.Node::answers) - reasons.size() >= others.majority();
+        List<String> reasons = new ArrayList<>();
+        long sound = 0;
+        for (ClusterStatus.Node node : others.voters()) {
+            if (failed.containsKey(node.number())) {
+                reasons.add("node " + node.id() + ' ' + failed.get(node.number()));
+            } else if (node.isQuarantined() && needsTrustWithout(number)) {
+                reasons.add("node " + node.id() + " is quarantined");
+            } else if (node.answers()) {
+                sound++;
+            } else if (isRunningVoter(number)) {
+                reasons.add("node " + node.id() + " does not answer");
+            }
+        }
         return reasons.isEmpty()
-                        || isEnough
+                        || sound >= others.majority()
                         || member(number).filter(ClusterStatus.Node::votes).isEmpty()
                 ? Optional.empty()
                 : Optional.of("without node " + number + " too few voters can write: " + String.join("; ", reasons));

@@ -6,13 +6,14 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * The epoch began at revision 10, and revision 20 is acknowledged. A member is the revision up to which it is complete, or "down". With
- * "L" it is a learner, and with "old" of version 0.1.0, whose sweep at that revision left nothing lacking.
+ * "L" it is a learner, with "Q" quarantined, and with "old" of version 0.1.0, whose sweep at that revision left nothing lacking.
  */
 class CopiesTest {
     private static Copies copies(String members) {
@@ -28,6 +29,7 @@ class CopiesTest {
                 int revision = Integer.parseInt(member.replaceAll("\\D", ""));
                 int lacking = member.startsWith("old") ? 0 : 20 - revision;
                 json.put("ready", true)
+                        .put("role", member.startsWith("Q") ? "quarantined" : "follower")
                         .put("applied", 20)
                         .put("contentRevision", revision)
                         .put("contentLacking", lacking);
@@ -67,6 +69,25 @@ class CopiesTest {
         assertThat(copies.disksMayBeLost(new ClusterStatus.Quorums(copies.majority(), copies.majority()), 10))
                 .isEqualTo(disks);
         assertThat(copies.againstLeaving(1, 20).isEmpty()).isEqualTo(mayLeave);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        # members         | the first may leave
+        20 20 20          | true
+        20 old20 old20    | true
+        20 20 down        | false
+        20 20 Q20         | false
+        20 20 20 down     | true
+        20 20 Q20 down    | false
+        down 20 down      | true
+        down 20 Q20       | true
+        Q20 20 Q20        | true
+        L20 20 20 down    | true
+        L20 20 Q20        | true
+        """)
+    void aRunningVoter_leavesOnlyAMajorityThatIsKnownToBeSound(String members, boolean mayLeave) {
+        assertThat(copies(members).againstQuorumWithout(1, Map.of()).isEmpty()).isEqualTo(mayLeave);
     }
 
     @Test
