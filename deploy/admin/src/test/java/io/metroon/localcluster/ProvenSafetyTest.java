@@ -17,10 +17,14 @@ import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.testing.FaultyDisk;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -173,6 +177,32 @@ class ProvenSafetyTest {
         soon().until(() -> cluster.alarms(1).contains("the state of this node is wrong"));
         assertThat(rehearse(2, 3)).startsWith("409");
         cluster.must(2, "DELETE", MEMBERS + 1, "");
+    }
+
+    @Test
+    void aDemotion_isCheckedAlsoIfAPromotionOvertakesIt() throws Exception {
+        start(4);
+        String learner = "{\"role\":\"learner\"}";
+        cluster.lead(1);
+        cluster.must(4, "PATCH", MEMBERS + 3, learner);
+        cluster.must(4, "PATCH", MEMBERS + 4, learner);
+        // The body is sent once node 4 has admitted the request, which brings it up to date.
+        HttpRequest demotion = HttpRequest.newBuilder(cluster.uri(4, MEMBERS + 3))
+                .version(HttpClient.Version.HTTP_1_1)
+                .header("Content-Type", "application/json")
+                .expectContinue(true)
+                .method("PATCH", HttpRequest.BodyPublishers.ofInputStream(() -> {
+                    cluster.must(4, "POST", "/v1/cluster/cut", "{\"seconds\":2}");
+                    cluster.must(1, "PATCH", MEMBERS + 3, "{\"role\":\"voter\"}");
+                    return new ByteArrayInputStream(learner.getBytes(StandardCharsets.UTF_8));
+                }))
+                .build();
+        new FaultyDisk(cluster.directory(2)).turnReadOnly();
+
+        HttpResponse<String> answer = HttpClient.newHttpClient().send(demotion, HttpResponse.BodyHandlers.ofString());
+
+        // A starved machine may run out of time instead.
+        assertThat(answer.statusCode()).as(answer.body()).isIn(409, 503);
     }
 
     @Test

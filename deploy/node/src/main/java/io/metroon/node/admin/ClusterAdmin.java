@@ -60,6 +60,11 @@ public class ClusterAdmin {
                 epoch -> Objects.requireNonNull(guard).require(node, consent, epoch, revision, timeout));
     }
 
+    /** Checks only if the member votes in the epoch that is changed, which this node may not know when the request arrives. */
+    Check ifVoter(int node, Check check) {
+        return (revision, timeout) -> (epoch().isVoter(node) ? check : Check.NONE).require(revision, timeout);
+    }
+
     /** What begins the list of the files that a departure would lose, among all that are acknowledged now. */
     CompletableFuture<Callable<Pages>> loss(int node, Duration timeout) {
         return replica()

@@ -96,13 +96,11 @@ final class ClusterChangeRoutes {
             MembershipChange change = body.has("role")
                     ? new MembershipChange.SetRole(node, word(body, "role", Member.Role.class))
                     : new MembershipChange.SetPriority(node, priority(body));
-            boolean demotes = change instanceof MembershipChange.SetRole set
-                    && admin.epoch()
-                            .member(node)
-                            .filter(member ->
-                                    member.isVoter() && !member.as(set.role()).isVoter())
-                            .isPresent();
-            return demotes ? leave(call, node, change) : change(call, change, ofMember(node));
+            return change instanceof MembershipChange.SetRole set
+                            && set.role() != Member.Role.VOTER
+                            && set.role() != Member.Role.WITNESS
+                    ? leave(call, node, change)
+                    : change(call, change, ofMember(node));
         });
     }
 
@@ -113,12 +111,13 @@ final class ClusterChangeRoutes {
 
     private Future<Response> leave(Exchange call, int node, MembershipChange change) {
         QueryParameters parameters = call.parameters().only(Set.of(EPOCH, GIVE_UP_CONTENT, ACCEPT_LOSS, DRY_RUN));
-        ClusterAdmin.Check check = admin.leaving(
+        ClusterAdmin.Check leaving = admin.leaving(
                 node,
                 new DepartureGuard.Consent(
                         parameters.flag(GIVE_UP_CONTENT, false),
                         Objects.requireNonNullElse(parameters.text(ACCEPT_LOSS), ""),
                         false));
+        ClusterAdmin.Check check = change instanceof MembershipChange.SetRole ? admin.ifVoter(node, leaving) : leaving;
         return parameters.flag(DRY_RUN, false)
                 ? call.here(admin.rehearse(check, call.timeout())).map(this::done)
                 : change(call, change, check, onlyIn(parameters), ofMember(node));
