@@ -17,6 +17,7 @@ import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.testing.FaultyDisk;
+import io.metroon.testing.Relay;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -203,6 +204,29 @@ class ProvenSafetyTest {
 
         // A starved machine may run out of time instead.
         assertThat(answer.statusCode()).as(answer.body()).isIn(409, 503);
+    }
+
+    /** Begins a look that outlasts its request, and returns what holds it in the middle of its count. */
+    private Relay holdCount(int leaving) {
+        Relay relay = cluster.relay(leaving);
+        relay.holdWith("metroon-survey-away");
+        soon().until(() -> {
+            cluster.call(1, "DELETE", MEMBERS + leaving + "?dryRun=true", new byte[0], "Prefer", "wait=1");
+            return relay.holds();
+        });
+        return relay;
+    }
+
+    @Test
+    void aDiskThatFailsDuringTheCount_keepsAMemberFromLeaving() throws IOException {
+        start(3);
+        write();
+        Relay count = holdCount(2);
+
+        new FaultyDisk(cluster.directory(3)).turnReadOnly();
+        count.release();
+
+        assertThat(rehearse(1, 2)).startsWith("409");
     }
 
     @Test

@@ -63,7 +63,12 @@ public final class Relay implements AutoCloseable {
 
     /** Lets reads pass. */
     public void holdChanges() {
-        heldText = "Idempotency-Key";
+        holdWith("Idempotency-Key");
+    }
+
+    /** Lets the requests pass that don't have this text. */
+    public void holdWith(String text) {
+        heldText = text;
         gate = new CompletableFuture<>();
     }
 

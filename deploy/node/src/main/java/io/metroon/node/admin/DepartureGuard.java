@@ -147,6 +147,13 @@ public final class DepartureGuard {
         Departure found = census.againstQuorum()
                 .map(Departure::noQuorum)
                 .orElseGet(() -> content.isOnDisks() ? weigh(census, look, settledNanos) : Departure.FREE);
+        if (found.noQuorum().isEmpty() && content.isOnDisks()) {
+            // The count may have taken hours.
+            found = content.census(copiesFor(leaving, System.nanoTime() + SETTLE_NANOS_MIN), leaving, revision)
+                    .againstQuorum()
+                    .map(Departure::noQuorum)
+                    .orElse(found);
+        }
         Optional<String> byReports = Optional.empty();
         if (!anyLoss && found.noQuorum().isEmpty() && !content.isOnDisks()) {
             // While chunks move to a bucket, any disk may have the only copy of one.
