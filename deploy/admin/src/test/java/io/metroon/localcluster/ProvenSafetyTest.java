@@ -230,6 +230,22 @@ class ProvenSafetyTest {
     }
 
     @Test
+    void aFinishedLook_waitsForItsRequest_whileAnotherDepartureIsAskedFor() throws IOException {
+        start(3);
+        write();
+
+        holdCount(2).release();
+
+        for (long began = System.nanoTime();
+                System.nanoTime() - began < Duration.ofSeconds(3).toNanos(); ) {
+            assertThat(cluster.call(1, "DELETE", MEMBERS + "3?dryRun=true", "").toString())
+                    .startsWith("503");
+        }
+        cluster.must(1, "DELETE", MEMBERS + "2?dryRun=true", "");
+        cluster.must(1, "DELETE", MEMBERS + "3?dryRun=true", "");
+    }
+
+    @Test
     void aLookThatOutlastsTheTimeoutOfACommand_isWaitedFor_alsoIfTheMemberHangs() throws Exception {
         start(4);
         write();

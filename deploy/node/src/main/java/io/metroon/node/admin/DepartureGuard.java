@@ -36,6 +36,9 @@ public final class DepartureGuard {
     /** So long a result waits for its request, and a look that nobody asks for keeps others from starting. */
     private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
+    /** So long a result that waits for its request keeps other looks from starting. */
+    private static final long CLAIM_NANOS = TimeUnit.SECONDS.toNanos(10);
+
     /** Whoever accepts any loss waits so long for the names of the files. */
     private static final long NAMING_NANOS = TimeUnit.SECONDS.toNanos(4);
 
@@ -98,6 +101,8 @@ public final class DepartureGuard {
         } else if (known != null && known.question.equals(question) && isRecent(known, now)) {
             last = null;
             return known.result.thenApply(seen -> judge(seen, leaving, consent));
+        } else if (known != null && known.question.epoch >= epoch && awaitsClaim(known, now)) {
+            return CompletableFuture.failedFuture(known.inProgress());
         }
         Look look = new Look(question, new CompletableFuture<>(), new AtomicLong());
         last = look;
@@ -120,6 +125,10 @@ public final class DepartureGuard {
 
     private boolean isRecent(Look done, long nowNanos) {
         return nowNanos - (done.result.isCompletedExceptionally() ? askedNanos : done.result.join().nanos) < KEEP_NANOS;
+    }
+
+    private static boolean awaitsClaim(Look done, long nowNanos) {
+        return !done.result.isCompletedExceptionally() && nowNanos - done.result.join().nanos < CLAIM_NANOS;
     }
 
     private synchronized boolean claim(Look look) {
