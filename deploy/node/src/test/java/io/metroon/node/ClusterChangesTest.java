@@ -136,6 +136,27 @@ class ClusterChangesTest {
     }
 
     @Test
+    void theReplacementOfAWitness_saysThatItWillBeAVoter() throws Exception {
+        int asked = leader();
+        String witness = "/members/" + (asked % 3 + 1);
+        NodeConfig.Addresses next = InProcessNodes.addresses(4);
+        String member = JSON.createObjectNode()
+                .put("node", 4)
+                .put("store", "00000000000000010000000000000004")
+                .put("peer", next.peer().toString())
+                .put("http", next.http().toString())
+                .toString();
+        assertThat(change(asked, "PATCH", witness, "{\"role\":\"witness\"}").statusCode())
+                .isEqualTo(200);
+
+        HttpResponse<String> answer = Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
+                .until(() -> change(asked, "PUT", witness, member), said -> said.statusCode() == 200);
+
+        assertThat(answer.body()).contains("metroon members role 4 witness");
+    }
+
+    @Test
     void roles_priorities_andQuorums_areSet_andShown() throws Exception {
         int witness = leader() % 3 + 1;
         int asked = witness % 3 + 1;

@@ -3,6 +3,7 @@ package io.metroon.node.admin;
 import io.metroon.consensus.epoch.AdminOutcome;
 import io.metroon.consensus.epoch.AdminOutcome.Verdict;
 import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
@@ -164,8 +165,22 @@ public class ClusterAdmin {
                                             change,
                                             onlyIn.orElse(epoch.epoch()),
                                             timeout.minusNanos(System.nanoTime() - began))
-                                    .thenApply(outcome -> outcome.isDone() ? withCost(outcome, cost) : outcome));
+                                    .thenApply(outcome -> outcome.isDone()
+                                            ? withCost(withCost(outcome, cost), roleLost(change, epoch))
+                                            : outcome));
                 }));
+    }
+
+    /** What to tell the operator if a joining node takes the place of a witness, since it becomes a full voter; else empty. */
+    static String roleLost(MembershipChange change, EpochConfig epoch) {
+        return change instanceof MembershipChange.Replace replace
+                        && replace.by().role() == Member.Role.JOINING
+                        && epoch.member(replace.node())
+                                .filter(old -> old.role() == Member.Role.WITNESS)
+                                .isPresent()
+                ? "it replaces a witness, but becomes a voter that may lead: once it votes, run \"metroon members role "
+                        + replace.by().node() + " witness\""
+                : "";
     }
 
     /** Makes another voter the leader, in the same epoch. Parameters and result as for {@link #reconfigure}. */

@@ -84,10 +84,14 @@ public final class PeerMembersFacade implements Facade {
                     .anyMatch(member -> member.id().equals(Integer.toString(node)) && member.answers())) {
                 throw HttpErrors.exists("another process runs as node " + node + ", with its data");
             }
-            return change(
-                    call,
-                    new MembershipChange.Replace(node, newcomer),
-                    admin.leaving(node, DepartureGuard.Consent.OF_NODE));
+            MembershipChange replacement = new MembershipChange.Replace(node, newcomer);
+            String roleLost = ClusterAdmin.roleLost(replacement, admin.epoch());
+            return change(call, replacement, admin.leaving(node, DepartureGuard.Consent.OF_NODE))
+                    .onSuccess(done -> {
+                        if (!roleLost.isEmpty()) {
+                            LOG.warn("node {} was admitted, and {}", node, roleLost);
+                        }
+                    });
         });
     }
 
