@@ -32,6 +32,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +56,8 @@ import org.jspecify.annotations.Nullable;
  * lock was granted, and after {@link #invalidate}.
  */
 public final class OpenFiles implements AutoCloseable {
+    private static final long CHECK_MILLIS = 100;
+
     /** How long bytes stay in a buffer without a flush. */
     static final long BUFFERED_NANOS = TimeUnit.SECONDS.toNanos(1);
 
@@ -691,18 +694,34 @@ public final class OpenFiles implements AutoCloseable {
         Waits.repeatable(calls.awaited(() -> file.queue.holdsWrites() ? file.queue.flush() : Calls.NOTHING));
     }
 
-    /** As {@link #flush(long)}, for all files. Also precedes a change that may use up room which was promised to buffered writes. */
-    public void flushAll() {
-        List<CompletableFuture<Void>> stored;
+    /** Precedes a change that may use up room which was promised to buffered writes. */
+    void flushAll() {
+        sendAll(WriteQueue::flush).forEach(Waits::repeatable);
+    }
+
+    /**
+     * Sends the buffered writes of all files, and waits until they have ended. Their own files report those that fail. This call is not one that
+     * they {@linkplain OpenFile#holdsUpCalls hold up}, so it must give up by itself.
+     *
+     * @param check runs ten times a second, and ends the wait by throwing
+     */
+    public void awaitAllWrites(Runnable check) {
+        for (CompletableFuture<Void> ended : sendAll(WriteQueue::send)) {
+            for (Waits.atMost(ended, CHECK_MILLIS); !ended.isDone(); Waits.atMost(ended, CHECK_MILLIS)) {
+                check.run();
+            }
+        }
+    }
+
+    private List<CompletableFuture<Void>> sendAll(Function<WriteQueue, CompletableFuture<Void>> how) {
         synchronized (calls.monitor) {
-            stored = budget.used() == 0
+            return budget.used() == 0
                     ? List.of()
                     : all().stream()
                             .filter(file -> file.queue.holdsWrites())
-                            .map(file -> file.queue.flush())
+                            .map(file -> how.apply(file.queue))
                             .toList();
         }
-        stored.forEach(Waits::repeatable);
     }
 
     /** Whether a version of an open file's content comes from one of this client's last changes. */

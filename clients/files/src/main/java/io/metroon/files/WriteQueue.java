@@ -351,10 +351,16 @@ final class WriteQueue {
 
     /** Queues what is buffered. Completes when all requests so far have ended, well or not. */
     CompletableFuture<Void> flush() {
+        CompletableFuture<Void> ended = send();
+        requests.forEach(request -> request.flushed = true);
+        return ended;
+    }
+
+    /** The same for a caller who doesn't count for {@link #holdsUpCalls}. */
+    CompletableFuture<Void> send() {
         seal();
         CompletableFuture<?>[] answers = new CompletableFuture<?>[requests.size()];
         for (int i = 0; i < answers.length; i++) {
-            requests.get(i).flushed = true;
             answers[i] = requests.get(i).answered;
         }
         return CompletableFuture.allOf(answers);

@@ -227,6 +227,24 @@ class OpenFilesTest {
                 .isTrue();
     }
 
+    @Test
+    void aWaitForAllWrites_thatGivesUp_leavesThemAtTheirGate() {
+        CompletableFuture<Void> gate = new CompletableFuture<>();
+        OpenFile file = files.open(A, CREATE);
+        file.sendAfter(() -> gate);
+        file.write(0, text("late"));
+
+        assertThatThrownBy(() -> files.awaitAllWrites(() -> {
+                    throw new IllegalStateException("no room");
+                }))
+                .hasMessage("no room");
+
+        assertThat(file.holdsUpCalls()).isFalse();
+        gate.complete(null);
+        files.awaitAllWrites(() -> {});
+        assertThat(direct.readString(A)).isEqualTo("late");
+    }
+
     /** Runs a call in a thread, and returns when that waits. */
     private static Thread waiting(Runnable call, CompletableFuture<Boolean> interruptedAtTheEnd) {
         Thread thread = new Thread(() -> {

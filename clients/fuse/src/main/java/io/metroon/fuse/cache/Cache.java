@@ -952,11 +952,15 @@ public final class Cache {
 
     // The feed
 
-    /** Takes the changes of a revision. */
-    synchronized void told(long revision, List<Change> changes) {
-        changes.forEach(change -> told(revision, change));
+    /** Takes the changes of a revision. Returns whether they may have given a node another path; otherwise they have only taken trust away. */
+    synchronized boolean told(long revision, List<Change> changes) {
+        boolean moved = false;
+        for (Change change : changes) {
+            moved |= told(revision, change);
+        }
         feedRevision = revision;
         notifyAll();
+        return moved;
     }
 
     /** Takes the end of a gap. A node that lags may have answered from within it. */
@@ -965,24 +969,25 @@ public final class Cache {
         told(revision, List.of());
     }
 
-    private void told(long revision, Change change) {
+    private boolean told(long revision, Change change) {
         Stat stat = change.stat();
         MetroonPath from = change.from();
         MetroonPath to = change.to();
         Node node = table.live(stat.inode());
         if (change.kind() == Change.Kind.UPDATED) {
             updated(node, stat, change.unlisted());
-            return;
+            return false;
         }
         if ((from != null && table.rootPath.startsWith(from)) || (to != null && table.rootPath.startsWith(to))) {
             dropAll();
-            return;
+            return true;
         }
         if (stat.isDirectory() && from != null) {
             table.moveStrays(from, to);
         }
         boolean lost = from != null && !echoes.remove(new Echo(revision, false, stat.inode(), from.name()));
         boolean got = to != null && !echoes.remove(new Echo(revision, true, stat.inode(), to.name()));
+        List<Link> links = node != null && (lost || got) ? List.copyOf(node.links) : null;
         if (from != null && lost) {
             lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS, revision);
         }
@@ -999,6 +1004,10 @@ public final class Cache {
                 dropAll();
             }
         }
+        return (stat.isDirectory() && from != null && to != null)
+                || (node != null
+                        && links != null
+                        && (!links.equals(node.links) || (links.isEmpty() && node.fate != Fate.REMOVED_HERE)));
     }
 
     /** An event has no access control list, so the cluster tells whether one may have shut the user out. */

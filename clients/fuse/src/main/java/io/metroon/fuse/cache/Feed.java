@@ -57,8 +57,8 @@ public final class Feed implements Runnable {
             return false;
         }
 
-        /** The cache has taken the changes of a revision, since they were not {@linkplain #areCached cached}. */
-        default void applied(long revision) {}
+        /** The cache has taken the changes of a revision, since they were not {@linkplain #areCached cached}. They may have {@code moved} a node there. */
+        default void applied(long revision, boolean moved) {}
 
         /** The feed has told its progress, as it does at once after a recall. */
         default void progressed() {}
@@ -160,8 +160,7 @@ public final class Feed implements Runnable {
                 TimeUnit.NANOSECONDS.sleep(left > 0 ? left + GATHER.toNanos() : 0);
                 own.awaitAnswers(changes.changes(), next.nanos, next.nanos + GRACE.toNanos());
             }
-            cache.told(revision, changes.changes());
-            own.applied(revision);
+            own.applied(revision, cache.told(revision, changes.changes()));
             return;
         }
         cache.told(revision, List.of());

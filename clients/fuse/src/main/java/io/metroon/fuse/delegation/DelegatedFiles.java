@@ -16,6 +16,7 @@ import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.FileSystem;
 import io.metroon.fuse.plain.Inodes;
+import io.metroon.fuse.plain.Remote;
 import io.metroon.fuse.plain.Request;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -148,9 +149,10 @@ record DelegatedFiles(
         awaitBuffers();
     }
 
-    /** An fsync covers the buffered writes of all files. Their own descriptors report those that fail. */
+    /** An fsync covers the buffered writes of all files. Without room it fails, and they stay. */
     void awaitBuffers() {
-        inodes.remote().call(Forwarding.returning(inodes.remote().files::flushAll));
+        Remote remote = inodes.remote();
+        remote.call(Forwarding.returning(() -> remote.files.awaitAllWrites(delegations.journal::requireClusterRoom)));
     }
 
     @Override

@@ -9,7 +9,6 @@ import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Ticket;
 import io.metroon.fuse.cache.Node;
-import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.plain.ClusterFeatures;
 import io.metroon.fuse.plain.Delegated;
@@ -73,7 +72,7 @@ public final class DelegatedRemote extends Remote implements Delegated {
                 delegations.journal.drain();
             }
         } catch (ErrnoException failed) {
-            if (failed.errno() != Errno.ENOSPC && failed.errno() != Errno.EDQUOT) {
+            if (!failed.errno().isLackOfRoom()) {
                 throw failed;
             }
             return files.merge(stat);
@@ -102,8 +101,8 @@ public final class DelegatedRemote extends Remote implements Delegated {
     }
 
     @Override
-    public void applied(long revision) {
-        delegations.journal.applied(revision);
+    public void applied(long revision, boolean moved) {
+        delegations.journal.applied(revision, moved);
     }
 
     @Override

@@ -142,7 +142,7 @@ public final class Delegations {
                 Math.min(JOURNAL_BYTES_MAX, bytesMax),
                 client.timeout(),
                 this::lost);
-        files = new LocalFiles(journal, bytesMax);
+        files = new LocalFiles(journal, bytesMax, failures);
         writes = new WriteGate(journal, lostTrees, client.timeout());
     }
 
@@ -571,7 +571,7 @@ public final class Delegations {
                     ask(held(one -> one.isKept() && one.renewed.nanos() > RENEW_NANOS), true);
                     ask(held(one -> one.isKept()), false);
                     held(one -> !one.isKept() || cache.clock.nanos() - one.usedNanos > IDLE_NANOS)
-                            .forEach(this::giveBack);
+                            .forEach(this::giveBackIfRoom);
                 } catch (ErrnoException clusterAway) {
                     // The next round gives them back.
                 } catch (RuntimeException unexpected) {
@@ -582,6 +582,17 @@ public final class Delegations {
             }
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /** One whose open files wait for room must not keep the others. */
+    private void giveBackIfRoom(Delegation delegation) {
+        try {
+            giveBack(delegation);
+        } catch (ErrnoException failed) {
+            if (!failed.errno().isLackOfRoom()) {
+                throw failed;
+            }
         }
     }
 

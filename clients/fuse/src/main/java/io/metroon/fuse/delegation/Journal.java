@@ -285,10 +285,10 @@ final class Journal {
         return before != null && before >= undone && revisions.remove(revision, before);
     }
 
-    /** Notes that the cache has taken a revision for another client's. */
-    synchronized void applied(long revision) {
+    /** Notes that the cache has taken a revision for another client's. Only if that has {@code moved} a node can it have undone later changes. */
+    synchronized void applied(long revision, boolean moved) {
         appliedRevision = revision;
-        if (revisions.remove(revision) != null) {
+        if (revisions.remove(revision) != null && moved) {
             undone = added;
         }
     }

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -36,6 +37,7 @@ final class LocalFiles {
     private static final int OPENS_MAX = 256;
 
     private final Journal journal;
+    private final BiConsumer<String, Throwable> failures;
     private final long bytesMax;
     /** The least recently used first. */
     @GuardedBy("this") private final Map<Node, LocalFile> files = new LinkedHashMap<>(256, 0.75f, true);
@@ -98,7 +100,8 @@ final class LocalFiles {
         }
     }
 
-    LocalFiles(Journal journal, long bytesMax) {
+    LocalFiles(Journal journal, long bytesMax, BiConsumer<String, Throwable> failures) {
+        this.failures = failures;
         this.journal = journal;
         this.bytesMax = bytesMax;
     }
@@ -267,7 +270,7 @@ final class LocalFiles {
         }
         journal.drain();
         Gates.holding(file.handingOver, () -> {
-            file.opens.forEach(LocalFiles::reopen);
+            file.opens.forEach(this::reopen);
             synchronized (this) {
                 file.opens.stream().filter(open -> !open.broken).toList().forEach(this::remove);
                 drop(node);
@@ -276,7 +279,7 @@ final class LocalFiles {
         });
     }
 
-    private static void reopen(LocalOpen open) {
+    private void reopen(LocalOpen open) {
         if (open.reopened || open.broken) {
             return;
         }
@@ -289,11 +292,12 @@ final class LocalFiles {
                 // One program has given up. The next call goes on here.
                 throw Errno.EINTR.exception();
             }
-            if (failed.errno() == Errno.EIO || failed.errno() == Errno.ENOSPC || failed.errno() == Errno.EDQUOT) {
+            if (failed.errno() == Errno.EIO || failed.errno().isLackOfRoom()) {
                 // The cluster is away, or has no room for now.
                 throw failed;
             }
             open.broken = true;
+            failures.accept("reopening " + file.path + " (its descriptor fails from now on)", failed);
         }
     }
 }

@@ -89,7 +89,7 @@ final class WriteGate implements Runnable {
             }
         } catch (ErrnoException failed) {
             Errno errno = failed.errno();
-            if (errno == Errno.ENOSPC || errno == Errno.EDQUOT) {
+            if (errno.isLackOfRoom()) {
                 refuse(overdue(all, rounds), new RefusedException(errno.name(), 507, null, REASON));
                 TimeUnit.MILLISECONDS.sleep(ROUND_MILLIS);
             } else {

@@ -45,6 +45,10 @@ public enum Errno {
         this.number = number;
     }
 
+    public boolean isLackOfRoom() {
+        return this == ENOSPC || this == EDQUOT;
+    }
+
     /** The exception that makes a request fail with this error. */
     public ErrnoException exception() {
         return new ErrnoException(this);

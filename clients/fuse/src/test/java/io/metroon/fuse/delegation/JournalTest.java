@@ -80,16 +80,16 @@ class JournalTest {
 
     @Test
     void behindATransactionThatCountedAsForeign_allDo_untilTheFeedHasCaughtUp() throws InterruptedException {
-        journal.applied(10);
+        journal.applied(10, true);
         add("/a", "/b", "/c");
         journal.drain();
         add("/d");
         journal.drain();
 
         assertThat(journal.isOwn(20)).isFalse();
-        journal.applied(20);
+        journal.applied(20, true);
         assertThat(journal.isOwn(30)).isFalse();
-        journal.applied(30);
+        journal.applied(30, true);
 
         add("/e");
         journal.drain();
@@ -97,10 +97,21 @@ class JournalTest {
     }
 
     @Test
+    void aReplayThatMovesNothing_leavesLaterTransactionsOwn() throws InterruptedException {
+        add("/a");
+        journal.drain();
+        add("/b");
+        journal.drain();
+        journal.applied(10, false);
+
+        assertThat(journal.isOwn(20)).isTrue();
+    }
+
+    @Test
     void aChangeOfAnotherClient_leavesLaterTransactionsOwn() throws InterruptedException {
         synchronized (journal) {
             add("/a", "/b", "/c");
-            journal.applied(5);
+            journal.applied(5, true);
         }
         journal.drain();
 

@@ -26,8 +26,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LocalFilesTest {
     private static final int BYTES_MAX = 1 << 20;
 
+    private final List<String> logged = new ArrayList<>();
     private final LocalFiles files = new LocalFiles(
-            new Journal(Clock.SYSTEM, operations -> 1, BYTES_MAX, Duration.ofMinutes(1), failure -> {}), BYTES_MAX);
+            new Journal(Clock.SYSTEM, operations -> 1, BYTES_MAX, Duration.ofMinutes(1), failure -> {}),
+            BYTES_MAX,
+            (what, failure) -> logged.add(what));
     private final Delegation held =
             new Delegation(1, node(1, EntryType.DIRECTORY, Map.of()), MetroonPath.of("/d"), 0, true, Clock.SYSTEM);
 
@@ -75,6 +78,20 @@ class LocalFilesTest {
         files.handOver(node);
         assertThat(files.open(7)).isNull();
         assertThat(opened).hasSize(1);
+    }
+
+    @Test
+    void anOpenThatTheClusterRefuses_isLogged() {
+        Node node = node(2, EntryType.FILE, Map.of());
+        files.add(
+                new LocalOpen(7, files.add(node, held), 1, path -> {
+                    throw Errno.EACCES.exception();
+                }),
+                MetroonPath.of("/d/f"));
+
+        files.handOver(node);
+
+        assertThat(logged).singleElement().asString().contains("/d/f", "its descriptor fails");
     }
 
     @Test
