@@ -347,7 +347,8 @@ public final class MetroonClient implements AutoCloseable {
     /**
      * Tells what changes at and below a path, after a revision or, if that is -1, from its first event on. To follow a
      * directory, list it and watch it after the page's revision. Survives the failure of nodes and connections; no change is lost
-     * or told twice. Ends with an error if the user may not watch the path, and without one when the client is closed.
+     * or told twice. Ends with an error if the user may not watch the path or a certificate is refused for the client's timeout, and without
+     * one when the client is closed.
      */
     public Flow.Publisher<WatchEvent> watch(MetroonPath path, long after) {
         return operations.watch(path, after, executor);

@@ -8,6 +8,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +39,7 @@ final class VertxDrain {
         response.exceptionHandler(drain::lose);
         response.endHandler(end -> drain.end());
         response.handler(drain::collect);
-        sink.canStopBy(() -> drain.context.runOnContext(here -> drain.stop()));
+        sink.canStopBy(drain::stopSoon);
         return drain.drained.future();
     }
 
@@ -61,6 +62,15 @@ final class VertxDrain {
     private void end() {
         ended = true;
         advance();
+    }
+
+    /** From any thread. */
+    private void stopSoon() {
+        try {
+            context.runOnContext(here -> stop());
+        } catch (RejectedExecutionException closed) {
+            // The client has closed its connections.
+        }
     }
 
     private void stop() {

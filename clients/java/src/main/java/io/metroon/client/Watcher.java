@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The changes at a path, one event after the other, without end: {@link #hasNext} and {@link #next} wait for the next. They throw
- * a {@link MetroonException} if the user may no longer watch the path. Close it to stop; then, and when the client is closed,
+ * a {@link MetroonException} if the user may no longer watch the path, or a certificate is refused for the client's timeout. Close it to stop; then, and when the client is closed,
  * there is no next event. {@link #close} may be called by any thread, the other methods by one.
  */
 public final class Watcher implements Iterator<WatchEvent>, AutoCloseable {

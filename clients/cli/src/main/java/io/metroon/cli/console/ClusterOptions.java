@@ -291,9 +291,11 @@ public final class ClusterOptions {
         }
         String named = namedUrls();
         List<String> known = List.of(named.split(",", -1));
+        // A mount of an earlier release has also learned the nodes without TLS behind a proxy that has it.
+        boolean needsTls = known.stream().allMatch(url -> url.startsWith("https:"));
         return named
                 + moreEndpoints.stream()
-                        .filter(url -> !known.contains(url))
+                        .filter(url -> !known.contains(url) && (!needsTls || url.startsWith("https:")))
                         .map(url -> "," + url)
                         .collect(Collectors.joining());
     }
