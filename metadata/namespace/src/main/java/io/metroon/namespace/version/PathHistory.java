@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A program writes a file in many commands, and only their result is worth keeping. So a write continues a version if it comes through a handle
  * of the same user that was open when that began, or appends after anybody's append; but not after a minute's rest or a put, and not if it cuts bytes off.
- * In a locked version it must also replace no byte.
+ * A locked version is continued only through such a handle, of any user, and by no write that replaces a byte.
  */
 public final class PathHistory {
     private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -176,7 +176,7 @@ public final class PathHistory {
         if (position.deletion() != null) {
             end(position, place, file, Tree.Fate.UNDECIDED);
         } else if (continues(head, place.path(), write) && !lacksLock(position, head)) {
-            long began = isOwn(head) ? head.began() : Head.BEFORE_ALL_HANDLES;
+            long began = isOwn(head) || head.info().lock().retention() != null ? head.began() : Head.BEFORE_ALL_HANDLES;
             store.saveHead(
                     position.top(),
                     place,
@@ -208,9 +208,9 @@ public final class PathHistory {
         byte[] handle = path.anchor() instanceof Anchor.Handle open
                 ? tree.rows().get(new LeaseKey.Handle(open.lease(), open.id()))
                 : null;
-        boolean wasOpen = handle != null && RowFormat.revision(handle) <= head.began() && isOwn(head);
+        boolean wasOpen = handle != null && RowFormat.revision(handle) <= head.began();
         return head.info().lock().retention() == null
-                ? wasOpen || (write == Write.APPENDS && head.byAppend())
+                ? (wasOpen && isOwn(head)) || (write == Write.APPENDS && head.byAppend())
                 : wasOpen && write != Write.OVERWRITES;
     }
 

@@ -62,6 +62,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Random;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -89,13 +90,17 @@ class VersionsTest {
     }
 
     private FilePath open(String file, boolean truncates) {
-        long lease = ((Reply.Leases) tester.run(new Command.Lease(new LeaseChange.Acquire("client"))))
+        return open(UnaryOperator.identity(), file, truncates);
+    }
+
+    private FilePath open(UnaryOperator<Command> as, String file, boolean truncates) {
+        long lease = ((Reply.Leases) tester.run(as.apply(new Command.Lease(new LeaseChange.Acquire("client")))))
                 .leases()
                 .get(0)
                 .id();
         Anchor.Handle handle = new Anchor.Handle(lease, 1);
-        tester.must(new Command.Lease(
-                new LeaseChange.Open(handle, path(file), LeaseChange.Access.WRITE, Attributes.NONE, false, truncates)));
+        tester.must(as.apply(new Command.Lease(new LeaseChange.Open(
+                handle, path(file), LeaseChange.Access.WRITE, Attributes.NONE, false, truncates))));
         return path(file).with(handle);
     }
 
@@ -131,6 +136,23 @@ class VersionsTest {
                 .forEach(user -> tester.must(by(user, write("/v/f", Command.Write.APPEND, user))));
         tester.must(through(handle, 2, "ADA"));
         assertThat(root.contents("/v/f")).containsExactly("abADAbobada", "abadabobada", "a");
+    }
+
+    @Test
+    void twoUsersWhoKeepALockedLogOpen_appendToOneVersion() {
+        tester.must(
+                History.lock("/v", VersionLock.Mode.COMPLIANCE, History.DAY),
+                content("/v/f", "a"),
+                chmod("/v/f", 0666));
+        Map<String, FilePath> handles = Map.of(
+                "ada",
+                open(command -> by("ada", command), "/v/f", false),
+                "bob",
+                open(command -> by("bob", command), "/v/f", false));
+        for (String user : List.of("ada", "bob", "ada", "bob")) {
+            tester.must(by(user, through(Objects.requireNonNull(handles.get(user)), Command.Write.APPEND, user)));
+        }
+        assertThat(root.contents("/v/f")).containsExactly("aadabobadabob", "a");
     }
 
     @Test
