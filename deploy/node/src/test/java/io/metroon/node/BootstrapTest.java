@@ -248,9 +248,13 @@ class BootstrapTest {
         disk.unmount();
         start(3);
         awaitHealth("copies the content: it lacks", 3);
+        assertThat(root.resolve("data-3/catching-up"))
+                .as("the mark for later starts")
+                .exists();
 
         FaultyDisk.create(disk.path());
         awaitHealth("UP", 3);
+        assertThat(root.resolve("data-3/catching-up")).doesNotExist();
     }
 
     @Test

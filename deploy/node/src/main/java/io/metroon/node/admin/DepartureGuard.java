@@ -33,6 +33,9 @@ public final class DepartureGuard {
 
     private static final long SETTLE_NANOS_MAX = TimeUnit.SECONDS.toNanos(5);
 
+    /** After a count, which is too costly to discard for a pause, silent voters have so long to answer. */
+    private static final long RECHECK_NANOS = TimeUnit.SECONDS.toNanos(20);
+
     /** So long a result waits for its request, and a look that nobody asks for keeps others from starting. */
     private static final long KEEP_NANOS = TimeUnit.SECONDS.toNanos(30);
 
@@ -158,7 +161,7 @@ public final class DepartureGuard {
                 .orElseGet(() -> content.isOnDisks() ? weigh(census, look, settledNanos) : Departure.FREE);
         if (found.noQuorum().isEmpty() && content.isOnDisks()) {
             // The count may have taken hours.
-            found = content.census(copiesFor(leaving, System.nanoTime() + SETTLE_NANOS_MIN), leaving, revision)
+            found = content.census(copiesFor(leaving, System.nanoTime() + RECHECK_NANOS), leaving, revision)
                     .againstQuorum()
                     .map(Departure::noQuorum)
                     .orElse(found);
@@ -230,6 +233,12 @@ public final class DepartureGuard {
     /** Asks again while too few of the others have answered: a sound node may miss the short deadline of one status. */
     private Copies copiesFor(int leaving, long untilNanos) {
         Copies copies = copies();
+        if (copies.member(leaving)
+                .filter(node -> node.votes() && !node.answers())
+                .isPresent()) {
+            // Fewer rules hold for a lost voter, so one missed status must not make it one.
+            copies = copies();
+        }
         while (!copies.cannotLeave(leaving)
                 && copies.lacksAnswersWithout(leaving)
                 && System.nanoTime() - untilNanos < 0) {

@@ -64,7 +64,7 @@ public final class Startup {
     private final ListedDisks disks;
     private boolean wasEmpty;
 
-    /** Whether the directory was empty at this start, or at an earlier one that did not complete. */
+    /** Whether the directory was empty at this start, or an earlier one did not end its wait for content. */
     private boolean catchesUp;
 
     private volatile boolean missesDisk;
@@ -157,6 +157,12 @@ public final class Startup {
     public void missedDisk() {
         if (isUnattended() && config.members().size() > 1) {
             missesDisk = true;
+            try {
+                // A new disk is missed only by the start that claims it.
+                directory().markCatchingUp();
+            } catch (IOException e) {
+                LOG.warn("after a restart, this node may be ready without its content: {}", String.valueOf(e));
+            }
             hold.starting(Optional.of("the node is starting"));
         }
     }

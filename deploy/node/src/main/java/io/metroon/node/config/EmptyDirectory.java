@@ -109,7 +109,7 @@ public record EmptyDirectory(NodeDirectory directory) {
         new ClusterBootstrap(identity.cluster(), secret, epoch, Instant.now()).format(identity, directory.root(), 0);
     }
 
-    /** Call it before {@link #format}. Until {@link #markCaughtUp}, each start knows that the node began empty. */
+    /** Call it before {@link #format}, or for a missed disk. Until {@link #markCaughtUp}, each start knows that the node lacks content. */
     public void markCatchingUp() throws IOException {
         SmallFile.write(disk(), CATCHING_UP, new byte[0]);
         disk().syncDirectory("");
