@@ -893,6 +893,7 @@ paths:
       operationId: changeSnapshot
       tags: [namespace]
       summary: Rename a snapshot, or hold, release or lock it
+      description: Who renames or holds another user's snapshot takes it into the own share, or gets `E2BIG`.
       parameters:
         - $ref: "#/components/parameters/SnapshotName"
         - $ref: "#/components/parameters/IdempotencyKey"
@@ -1018,7 +1019,7 @@ paths:
       operationId: setVersioning
       tags: [namespace]
       summary: Change which versions a directory keeps
-      description: For its owner. 409 `EBUSY` if a directory above or below keeps versions.
+      description: For its owner. 409 `EBUSY` if a directory above or below keeps versions, or for the root while the trash has a tree that could not be undeleted then.
       parameters:
         - $ref: "#/components/parameters/IdempotencyKey"
       requestBody:

@@ -138,6 +138,8 @@ public final class SnapshotVerb implements Runnable {
 
         @Override
         public void run() {
+            // First, or a snapshot that is taken in between would seem to be missing.
+            List<Snapshots.Schedule> schedules = ask(snapshots -> snapshots.schedules(directory));
             List<Snapshot> all = ask(snapshots -> snapshots.list(directory));
             // Scripts that read the columns keep working where nothing is locked.
             String columns =
@@ -158,7 +160,7 @@ public final class SnapshotVerb implements Runnable {
                         lockEnd(snapshot));
                 print.line(before, snapshot.name(), "");
             });
-            ask(snapshots -> snapshots.schedules(directory)).forEach(schedule -> {
+            schedules.forEach(schedule -> {
                 String every = Durations.format(schedule.every());
                 boolean overdue = isOverdue(schedule, all);
                 print.json(json -> {
