@@ -1,8 +1,10 @@
 package io.metroon.gateway.s3;
 
 import io.metroon.gateway.http.AsyncLoop;
+import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectQuery;
@@ -14,6 +16,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -24,6 +27,9 @@ import java.util.function.Predicate;
 /** One page of a bucket's objects or uploads. A position is the last key, so it never expires and works at every node. */
 final class Listing {
     static final int ENTRIES_MAX = 1_000;
+
+    private static final Set<Operation> OF_KEYS =
+            Set.of(Operation.LIST_OBJECTS, Operation.LIST_OBJECTS_2, Operation.LIST_VERSIONS);
 
     private final S3Call call;
     private final S3Request request;
@@ -66,6 +72,18 @@ final class Listing {
     static Future<Reply.ObjectPage> page(S3Call call, long limit, IntFunction<ObjectQuery> query) {
         return call.page(query.apply((int) Math.max(1, Math.min(ENTRIES_MAX, limit))))
                 .map(page -> limit == 0 ? new Reply.ObjectPage(List.of(), null) : page);
+    }
+
+    /** Whether a listing of keys has failed at a subdirectory, so that the caller may list the directory of its prefix. */
+    static boolean isRefusedBelow(Operation operation, S3Request request, Throwable failure) {
+        FilePath refused =
+                failure instanceof ProblemException refusal ? refusal.problem().path() : null;
+        if (refused == null || !OF_KEYS.contains(operation)) {
+            return false;
+        }
+        String prefix = S3Request.withoutLeadingSlash(request.parameter("prefix"));
+        FilePath directory = new ObjectQuery.Keys(request.bucketPath(), prefix, false, "", 1).path();
+        return refused.names().size() > directory.names().size();
     }
 
     /** A prefix with a leading slash gets keys with one, as its program has written them. */

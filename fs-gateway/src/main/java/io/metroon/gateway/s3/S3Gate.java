@@ -153,7 +153,7 @@ public final class S3Gate implements Gate, Facade {
         });
     }
 
-    /** What anybody may read, a user may read too. */
+    /** What anybody may read, a user may read too. But the public listing never stands in for one that the user may read in part: a mirror would delete the rest. */
     private Future<Response> signed(S3Call call, HttpServerRequest http) {
         Operation operation = Operation.of(call.request(), call.knowsVersions());
         Future<Response> answer =
@@ -165,6 +165,7 @@ public final class S3Gate implements Gate, Facade {
                         : operation.answer(call);
         return (operation == Operation.HEAD_OBJECT ? answer.compose(head -> sums.addTo(head, call)) : answer)
                 .recover(failure -> S3Error.ACCESS_DENIED.isCauseOf(failure)
+                                && !Listing.isRefusedBelow(operation, call.request(), failure)
                         ? new PublicAccess(service, call, failure).answer(operation, http)
                         : Future.failedFuture(failure));
     }

@@ -385,6 +385,28 @@ class S3RightsTest {
     }
 
     @Test
+    void aUsersListing_isThePublicOne_onlyIfItsOwnDirectoryIsClosedToThatUser() {
+        ada.send("PUT /web?versioning", "<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>")
+                .ok();
+        Stream.of("d/closed/f", "d/open")
+                .forEach(key -> ada.ask("PUT /web/" + key).ok());
+        chmod("d/closed", "0700");
+        setPolicy(statement("Allow", "ListBucket", "", ""), statement("Allow", "ListBucketVersions", "", ""));
+        List<String> listings = Stream.of("prefix=", "list-type=2&prefix=d/", "prefix=/d/", "delimiter=-", "versions")
+                .map(query -> "GET /web?" + query)
+                .toList();
+
+        assertThat(listings).map(listing -> bob.ask(listing).outcome()).containsOnly("403 AccessDenied");
+
+        for (String mode : List.of("0711", "0700")) {
+            chmod("", mode);
+            assertThat(bob.ask("GET /web").ok().all("Key")).containsExactly("d/open");
+            assertThat(bob.ask("GET /web?versions").ok().all("Key")).containsExactly("d/open");
+        }
+        listings.forEach(listing -> assertThat(bob.ask(listing).ok().all("Key")).hasSize(1));
+    }
+
+    @Test
     void whoMayListAKey_isToldThatItIsAbsent() {
         List.of("f", "closed/f").forEach(key -> ada.ask("PUT /web/" + key).ok());
         asRoot("PATCH /v1/fs/web/closed", "{'mode':'0700'}");
