@@ -13,7 +13,7 @@ import java.util.Locale;
  * @param hosts the {@code Host} of the request, and the one that a trusted proxy reports
  * @param publicUrls configured names of this gateway
  * @param secure whether the client uses TLS, as the connection or a trusted proxy tells
- * @param relayed whether {@code client} says that it is a proxy, but is not trusted as one
+ * @param relayed whether {@code client} says that it is a proxy, but is not trusted as one or names no client
  */
 public record Sender(
         String client, String base, List<String> hosts, List<URI> publicUrls, boolean secure, boolean relayed) {

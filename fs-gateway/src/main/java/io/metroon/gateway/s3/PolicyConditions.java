@@ -20,6 +20,9 @@ final class PolicyConditions {
     private static final Map<String, String> PARAMETERS =
             Map.of("s3:delimiter", "delimiter", "s3:max-keys", "max-keys");
 
+    /** The {@link #bits} of {@code ::ffff:0:0/96}, where IPv6 has the addresses of IPv4. */
+    private static final String MAPPED = '6' + "0".repeat(80) + "1".repeat(16);
+
     private PolicyConditions() {}
 
     static List<Test> parse(JsonNode condition) {
@@ -62,7 +65,7 @@ final class PolicyConditions {
                 ? bits.length() - 1
                 : network[1].matches("\\d{1,3}") ? Integer.parseInt(network[1]) : -1;
         BucketPolicy.requireWellFormed(length >= 0 && length < bits.length(), value + " is no network");
-        return bits.substring(0, 1 + length) + '*';
+        return unmapped(bits.substring(0, 1 + length)) + '*';
     }
 
     /** The version of an address, then its bits; empty for any other text. */
@@ -77,10 +80,15 @@ final class PolicyConditions {
                                 .substring(1);
     }
 
+    private static String unmapped(String bits) {
+        return bits.startsWith(MAPPED) ? '4' + bits.substring(MAPPED.length()) : bits;
+    }
+
     static Map<String, String> facts(S3Request request, Exchange exchange) {
+        String address = unmapped(bits(exchange.client()));
         Map<String, String> facts = new HashMap<>(Map.of(
                 ADDRESS,
-                exchange.sender().relayed() ? ObjectPolicy.UNKNOWN : bits(exchange.client()),
+                exchange.sender().relayed() || address.isEmpty() ? ObjectPolicy.UNKNOWN : address,
                 SECURE,
                 Boolean.toString(exchange.sender().secure())));
         HEADERS.forEach((fact, name) ->

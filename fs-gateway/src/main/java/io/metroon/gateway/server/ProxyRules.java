@@ -78,6 +78,7 @@ public final class ProxyRules {
             secure = hop.scheme() == null ? secure : scheme.equals("https");
             authority = hop.authority() == null ? authority : hop.authority();
             if (hop.client() == null) {
+                relayed = true;
                 break;
             }
             client = hop.client();

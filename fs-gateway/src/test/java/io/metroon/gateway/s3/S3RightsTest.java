@@ -602,6 +602,39 @@ class S3RightsTest {
                 .containsOnly("403 AccessDenied");
     }
 
+    private List<String> readableWith(String header, String... keys) {
+        return Stream.of(keys)
+                .filter(key -> ada.send("GET /web/" + key + " HTTP/1.1\r\nHost: localhost\r\n" + header + "\r\n\r\n")
+                                .status()
+                        == 200)
+                .toList();
+    }
+
+    @Test
+    void behindATrustedProxy_onlyTheAddressOfAClientOpensAnything() {
+        String[] keys = {"local", "banned", "mapped"};
+        Stream.of(keys).forEach(key -> ada.ask("PUT /web/" + key).ok());
+        String from = ",'Condition':{'IpAddress':{'aws:SourceIp':'%s'}}";
+        setPolicy(
+                statement("Allow", "GetObject", "/local", from.replace("%s", "127.0.0.0/8")),
+                statement("Allow", "GetObject", "/banned", ""),
+                statement("Deny", "GetObject", "/banned", from.replace("%s", "203.0.113.0/24")),
+                statement("Allow", "GetObject", "/mapped", from.replace("%s", "::ffff:203.0.113.0/120")));
+        Map<String, List<String>> expected = Map.of(
+                "Accept: */*", List.of("local", "banned"),
+                "X-Forwarded-For: 127.0.0.1", List.of("local", "banned"),
+                "X-Forwarded-For: 192.0.2.7", List.of("banned"),
+                "X-Forwarded-For: 203.0.113.7", List.of("mapped"),
+                "X-Forwarded-For: ::ffff:203.0.113.7", List.of("mapped"),
+                "Forwarded: for=unknown", List.of(),
+                "Forwarded: for=_hidden", List.of(),
+                "Forwarded: proto=https", List.of(),
+                "X-Forwarded-Proto: https", List.of());
+
+        assertThat(expected.entrySet())
+                .allSatisfy(row -> assertThat(readableWith(row.getKey(), keys)).isEqualTo(row.getValue()));
+    }
+
     @Test
     void strangers_reachOnlyTheUploadsOfStrangers() {
         setPolicy(statement("Allow", "*", "/*", ""), statement("Allow", "*", "", ""));
