@@ -35,7 +35,7 @@ record BucketPolicy(String bucket) {
     private static final Pattern IDLE = Pattern.compile(
             "s3:((get|put|delete)objectversion.*|getobject(retention|legalhold)|listen(bucket)?notification|getbucketobjectlockconfiguration)");
 
-    /** Actions that strangers never get. They can be denied, and a wildcard doesn't include them. */
+    /** Actions that strangers never get. They can be denied beside others, and a wildcard doesn't include them. */
     private static final Pattern OF_USERS =
             Pattern.compile("s3:((create|delete|forcedelete|head)bucket|listallmybuckets|(get|put|delete)bucket"
                     + "(acl|policy|policystatus|tagging|cors|notification|versioning|website|objectlockconfiguration)"
@@ -75,6 +75,11 @@ record BucketPolicy(String bucket) {
         boolean allows = effect.equals("Allow");
         Test actions =
                 test(written, "Action", ObjectPolicy.ACTION, name -> action(name, allows && written.has("Action")));
+        require(
+                allows
+                        || Stream.of(Action.values())
+                                .anyMatch(action -> actions.holds(Map.of(ObjectPolicy.ACTION, action.word()))),
+                "a Deny of nothing but actions of users, whom no policy binds,");
         Test resources = test(written, "Resource", ObjectPolicy.RESOURCE, this::resource);
         List<Action> named = named(actions);
         requireWellFormed(

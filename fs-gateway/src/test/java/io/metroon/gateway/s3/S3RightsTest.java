@@ -923,6 +923,20 @@ class S3RightsTest {
     }
 
     @Test
+    void aDenialThatCouldOnlyBindUsers_isRefused() {
+        assertThat(Stream.of("DeleteBucket", "BypassGovernanceRetention", "PutObjectRetention", "PutBucket*"))
+                .map(action -> ada.send("PUT /web?policy", "{\"Statement\":" + statement("Deny", action, "*", "") + '}')
+                        .outcome())
+                .containsOnly("501 NotImplemented");
+
+        setPolicy(
+                statement("Deny", "DeleteObjectVersion", "/*", ""),
+                statement("Deny", "Delete*", "*", ""),
+                statement("Deny", "PutObject", "/*", "")
+                        .replace("\"s3:PutObject\"", "[\"s3:PutObject\",\"s3:PutObjectAcl\"]"));
+    }
+
+    @Test
     void anAnonymousWrite_hasTheRightsAndQuotaOfThePolicysUser_andReachesNothingClosed() {
         Stream.of("in/closed", "in/old", "kept")
                 .forEach(key -> ada.ask("PUT /web/" + key).ok());
