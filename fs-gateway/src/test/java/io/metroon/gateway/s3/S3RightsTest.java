@@ -780,6 +780,34 @@ class S3RightsTest {
                 .contains("/web/album is closed");
     }
 
+    private void setfacl(String key, String list) {
+        asRoot("PATCH /v1/fs/web/" + key, "{'xattrs':{'system.acl':'" + base64(list.replace(',', '\n')) + "'}}");
+    }
+
+    @Test
+    void ofPublicReadAndAnEntryThatShutsAUserOut_theLaterOneHolds() {
+        ada.ask("PUT /web/f").ok();
+        setfacl("f", "user::rw-,user:bob:---,group::r--,other::r--");
+        ada.ask("PUT /web/f?acl", "x-amz-acl", "public-read").ok();
+        unsigned("GET /web/f").ok();
+
+        ada.ask("PUT /web?acl", "x-amz-acl", "public-read").ok();
+        setfacl("", "user::rwx,user:bob:rwx,group::r-x,other::r-x");
+        unsigned("GET /web").ok();
+        setfacl("", "user::rwx,user:bob:---,group::r-x,other::r-x");
+        requireDenied("GET /web");
+        requireDeniedToBob("GET /web");
+        assertThat(ada.ask("GET /web?acl").all("URI")).isEmpty();
+
+        ada.ask("PUT /web?acl", "x-amz-acl", "public-read").ok();
+        unsigned("GET /web").ok();
+
+        chmod("", "0700");
+        ada.ask("PUT /web?acl", "x-amz-acl", "public-read").ok();
+        setfacl("", "user::rwx,user:bob:rwx,group::---,other::---");
+        unsigned("GET /web").ok();
+    }
+
     @Test
     void whoMayWriteABucket_mayWriteEveryKey() {
         asRoot("PATCH /v1/users/bob", "{'groups':['bob','staff']}");

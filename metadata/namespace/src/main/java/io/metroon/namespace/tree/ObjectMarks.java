@@ -25,13 +25,19 @@ record ObjectMarks(Tree tree) {
         }
         Map<String, Setting> xattrs = new TreeMap<>(set.xattrs());
         Map<String, byte[]> stored = tree.xattrs(file);
-        if (file.isFile() && stored.containsKey(ObjectSetting.Kind.ACL.xattr()) && closes(file, set)) {
+        if (stored.containsKey(ObjectSetting.Kind.ACL.xattr())
+                && (file.isFile() ? closes(file, set) : closesBucket(file, wanted, set))) {
             xattrs.put(ObjectSetting.Kind.ACL.xattr(), new Setting(null));
         }
         Stream.of(ObjectAcl.PRIVATE_MARK, ObjectAcl.WITHHELD_MARK, DirectoryMarks.MADE)
                 .filter(stored::containsKey)
                 .forEach(mark -> xattrs.put(mark, new Setting(null)));
         return xattrs;
+    }
+
+    /** A {@code chmod} only suspends the ACL of a bucket. One that is closed to users can be public, and sharing it doesn't end that. */
+    private boolean closesBucket(Inode bucket, Attributes wanted, Attributes set) {
+        return wanted.xattrs().containsKey(Acl.ACCESS) && Permissions.isOpen(tree, bucket) && closes(bucket, set);
     }
 
     private static boolean closes(Inode file, Attributes set) {
