@@ -279,11 +279,19 @@ final class Listing {
         String prefix = request.parameter("prefix");
         String afterKey = request.parameter("key-marker");
         String afterId = request.parameter("upload-id-marker");
+        String stored = S3Request.withoutLeadingSlash(prefix);
+        boolean slashed = !stored.equals(prefix);
         Future<Reply.ObjectPage> found = page(
-                call,
-                most,
-                limit -> new ObjectQuery.Uploads(
-                        request.bucketPath(), prefix, afterKey, afterId, limit, !request.isSigned()));
+                        call,
+                        most,
+                        limit -> new ObjectQuery.Uploads(
+                                request.bucketPath(),
+                                stored,
+                                slashed ? S3Request.withoutLeadingSlash(afterKey) : afterKey,
+                                afterId,
+                                limit,
+                                !request.isSigned()))
+                .map(page -> slashed ? withLeadingSlash(page) : page);
         return found.map(page -> {
             Xml xml = common(
                             Xml.of("ListMultipartUploadsResult")

@@ -621,6 +621,18 @@ class S3Test {
     }
 
     @Test
+    void aPrefixWithALeadingSlash_listsUploadsWithOne() {
+        Stream.of("/d/a", "/d/b", "/d/e/f", "other")
+                .forEach(key -> s3.ask("POST /bucket/" + key + "?uploads").ok());
+
+        Reply first = s3.ask("GET /bucket?uploads&prefix=/d/&max-uploads=1");
+        assertThat(first.all("Key")).containsExactly("/d/a").isEqualTo(first.all("NextKeyMarker"));
+        Reply rest = s3.ask("GET /bucket?uploads&prefix=/d/&delimiter=/&key-marker=/d/a");
+        assertThat(rest.all("Key")).containsExactly("/d/b");
+        assertThat(rest.all("Prefix")).containsExactly("/d/", "/d/e/");
+    }
+
+    @Test
     void aNameBelowOneOfTheCertificate_isABucket_unlessItIsTheEndpoint() {
         for (String name : List.of("named", "both", "wild")) {
             s3.ask("PUT " + name + "." + name + ".test/").ok();
