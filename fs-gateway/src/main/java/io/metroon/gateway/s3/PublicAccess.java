@@ -6,6 +6,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.object.ObjectAcl;
+import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectQuery.Publisher;
 import io.metroon.namespace.model.object.ObjectQuery.Publisher.Action;
@@ -66,7 +67,8 @@ record PublicAccess(NamespaceService namespace, S3Call stranger, Throwable refus
                 ? ObjectWrites.deletes(stranger).compose(this::deleteMany)
                 : S3Gate.afterwards(
                         http,
-                        as(Caller.ROOT, null).page(wanted),
+                        requireTaggable(operation, wanted)
+                                .compose(allowed -> as(Caller.ROOT, null).page(wanted)),
                         found -> operation.answer(as(publisher(found), wanted)));
         return answer.recover(failure -> Future.failedFuture(
                 S3Error.ACCESS_DENIED.isCauseOf(failure) || S3Error.INVALID_ACCESS_KEY.isCauseOf(failure)
@@ -81,6 +83,13 @@ record PublicAccess(NamespaceService namespace, S3Call stranger, Throwable refus
                 && Retentions.inHeaders(request).isEmpty()
                 && (!request.query().containsKey("uploadId") || ObjectKey.isOfStranger(request.parameter("uploadId")))
                 && !request.headers().contains("x-amz-copy-source");
+    }
+
+    /** As in AWS, a new object with tags needs the action of tagging too. */
+    private Future<Void> requireTaggable(Operation operation, Publisher wanted) {
+        boolean storesTags = (operation == Operation.PUT_OBJECT || operation == Operation.BEGIN_UPLOAD)
+                && !stranger.request().header(ObjectInfo.TAGS).isEmpty();
+        return storesTags ? as(Caller.ROOT, null).page(wanted.with(Action.TAG)).mapEmpty() : Future.succeededFuture();
     }
 
     private Publisher wanted(Action action, String key, String versionId) {

@@ -998,6 +998,27 @@ class S3RightsTest {
     }
 
     @Test
+    void anAnonymousWriteWithTags_needsTheActionOfTagging() {
+        setPolicy(
+                statement("Allow", "PutObject", "/*", ""),
+                statement("Allow", "PutObjectTagging", "/in/*", ""),
+                statement("Deny", "PutObjectTagging", "/in/denied", ""));
+        Function<String, String> tagged = request -> ada.send(
+                        request + " HTTP/1.1\r\nHost: localhost\r\nx-amz-tagging: a=1\r\nContent-Length: 0\r\n\r\n")
+                .outcome();
+
+        assertThat(Stream.of("PUT /web/in/denied", "POST /web/in/denied?uploads", "PUT /web/f", "POST /web/f?uploads"))
+                .map(tagged)
+                .containsOnly("403 AccessDenied");
+
+        assertThat(Stream.of("PUT /web/in/f", "POST /web/in/f?uploads"))
+                .map(tagged)
+                .containsOnly("200");
+        assertThat(ada.ask("GET /web/in/f?tagging").all("Key")).containsExactly("a");
+        unsigned("PUT /web/in/denied").ok();
+    }
+
+    @Test
     void anAnonymousWrite_isRefused_ifItsKeyIsClosedBeforeItsBodyEnds() {
         String tags = "<Tagging><TagSet/></Tagging>";
         setPolicy(statement("Allow", "Put*", "/*", ""));
