@@ -4,6 +4,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
 import io.metroon.client.ErrorCode;
+import io.metroon.client.Listing;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Operation;
@@ -200,6 +201,7 @@ final class Volumes {
         if (source.isEmpty()) {
             return;
         }
+        Refusals.ignore(ErrorCode.ENOENT, () -> requireNoSnapshotsIn(layout.data(id)));
         abandon(id, source.get());
         snapshots(id).stream()
                 .map(snapshot -> snapshot.name().toString())
@@ -210,6 +212,31 @@ final class Volumes {
         new MountTokens(client).revoke(token -> token.path().equals(layout.data(id)));
         Refusals.ignore(ErrorCode.ENOENT, () -> client.delete(layout.data(id), true));
         deleteHomeIfUnused(id);
+    }
+
+    /** Snapshots that others have taken of a volume's directories would stop its deletion only after its versions and tokens are gone. */
+    private void requireNoSnapshotsIn(MetroonPath data) {
+        if (!client.snapshots().list(data).isEmpty() || hasSnapshotsBelow(data)) {
+            throw new CsiException(
+                    GrpcStatus.FAILED_PRECONDITION,
+                    data + " or a directory below has snapshots that the driver has not taken: delete these first");
+        }
+    }
+
+    /** No call lists them. But a plain delete, which can't remove a directory with entries, looks for them before it answers ENOTEMPTY. */
+    private boolean hasSnapshotsBelow(MetroonPath data) {
+        if (client.entries(data, Listing.FIRST).findAny().isEmpty()) {
+            return false;
+        }
+        try {
+            Refusals.ignore(ErrorCode.ENOTEMPTY, () -> client.delete(data));
+            return false;
+        } catch (RefusedException refused) {
+            if (refused.is(ErrorCode.EBUSY)) {
+                return true;
+            }
+            throw refused;
+        }
     }
 
     /** Removes what a creation that was cut off has left. */
@@ -226,7 +253,9 @@ final class Volumes {
     }
 
     private void deleteHomeIfUnused(String id) {
-        if (snapshots(id).isEmpty()) {
+        if (!client.exists(layout.data(id))
+                && !client.exists(layout.home(id).resolve(UNFINISHED))
+                && snapshots(id).isEmpty()) {
             Refusals.ignore(ErrorCode.ENOTEMPTY, () -> client.delete(layout.home(id)));
         }
     }

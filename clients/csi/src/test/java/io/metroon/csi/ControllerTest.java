@@ -5,6 +5,7 @@ import static io.metroon.csi.Driver.id;
 import static io.metroon.csi.Driver.shared;
 import static io.metroon.csi.Driver.volume;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchException;
 
 import com.google.protobuf.Empty;
 import io.metroon.client.Accounts;
@@ -12,6 +13,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Quota;
 import io.metroon.client.Transaction;
@@ -30,6 +32,8 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ControllerTest {
     @AutoClose
@@ -118,6 +122,39 @@ class ControllerTest {
         root.trash()
                 .undelete(MetroonPath.of(undelete.group(1)), OptionalLong.empty(), MetroonPath.of(undelete.group(2)));
         return undelete.group(2);
+    }
+
+    @Test
+    void theLastSnapshotOfAVolume_canBeDeletedBesideOneOfAnOperator() {
+        MetroonPath data = driver.layout.data(driver.create("a", 10, ""));
+        root.snapshots().create(data, Octets.of("theirs"), false);
+        driver.snapshot("a", "x");
+        driver.controller.deleteSnapshot(id("a@x"));
+        assertThat(root.entries("/volumes/.snapshot-names")).isEmpty();
+        assertThat(root.snapshots().list(data)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/volumes/a/data", "/volumes/a/data/below"})
+    void aVolumeWithASnapshotOfAnOperator_isNotDeleted_andKeepsItsVersionsAndTokens(String directory) {
+        driver.controller.create(
+                volume("a", 10, "").putParameters("versions", "1d").build());
+        MetroonPath data = driver.layout.data("a");
+        root.createDirectories(directory);
+        root.putContent(data.resolve("f"), "old");
+        root.delete(data.resolve("f"));
+        new MountTokens(root).create(data, MountTokens.label("w1", "here"), true);
+        root.snapshots().create(MetroonPath.of(directory), Octets.of("theirs"), false);
+
+        Exception refusal = catchException(() -> driver.controller.delete(id("a")));
+        assertThat(driver.mountTokens()).hasSize(1);
+        assertThat(root.versions().list(data.resolve("f"))).isNotEmpty();
+        assertThat(CsiException.of(refusal).status).isEqualTo(GrpcStatus.FAILED_PRECONDITION);
+
+        root.snapshots().delete(MetroonPath.of(directory), Octets.of("theirs"));
+        driver.controller.delete(id("a"));
+        assertThat(root.exists("/volumes/a")).isFalse();
+        assertThat(driver.mountTokens()).isEmpty();
     }
 
     @Test
