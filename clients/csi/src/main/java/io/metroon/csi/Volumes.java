@@ -62,6 +62,36 @@ final class Volumes {
 
     /** Returns the capacity. {@code source} is the id of a volume or of a snapshot. */
     long create(String id, Range range, ClassParameters parameters, Optional<String> source) {
+        try {
+            return make(id, range, parameters, source);
+        } catch (RefusedException | CsiException refused) {
+            GrpcStatus status = CsiException.of(refused).status;
+            // Only after these does Kubernetes go on calling for a claim that is deleted before it has a volume.
+            if (!status.equals(GrpcStatus.ABORTED) && !status.equals(GrpcStatus.UNAVAILABLE)) {
+                tidyUp(id);
+            }
+            throw refused;
+        }
+    }
+
+    /**
+     * Removes what a refused creation has left, except a copy with entries. That may be the last one. And if each attempt put a copy into the trash,
+     * these would push deleted volumes out of it.
+     */
+    private void tidyUp(String id) {
+        if (client.exists(layout.data(id))) {
+            return;
+        }
+        source(id).ifPresent(source -> {
+            dropTemporary(id, source);
+            Refusals.ignore(
+                    ErrorCode.ENOTEMPTY,
+                    () -> client.deleteIfExists(layout.home(id).resolve(UNFINISHED)));
+            deleteHomeIfUnused(id);
+        });
+    }
+
+    private long make(String id, Range range, ClassParameters parameters, Optional<String> source) {
         OptionalLong files = parameters.files();
         Optional<String> begun = source(id);
         boolean sameSource = begun.equals(Optional.of(source.orElse(NO_SOURCE)));

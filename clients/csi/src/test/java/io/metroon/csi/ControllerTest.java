@@ -158,6 +158,30 @@ class ControllerTest {
     }
 
     @Test
+    void aCloneThatIsRefused_leavesNothing() {
+        driver.create("a", 10, "");
+        root.putContent("/volumes/a/data/f", new byte[10]);
+        root.quotas().set(new Quota.Directory(driver.layout.root()), Quota.NONE.withBytes(15));
+        assertFails(GrpcStatus.RESOURCE_EXHAUSTED, "quota", () -> driver.create("clone", 10, "a"));
+        assertThat(root.snapshots().list(driver.layout.home("a"))).isEmpty();
+        assertThat(root.exists("/volumes/clone")).isFalse();
+    }
+
+    @Test
+    void aCreationThatIsRefused_keepsACopyThatMayBeTheLast() {
+        driver.create("a", 10, "");
+        root.putContent("/volumes/a/data/f", "only");
+        for (int requests = 0; !root.exists("/volumes/clone/unfinished"); requests++) {
+            driver.requestsLeft.set(requests);
+            assertFails(GrpcStatus.FAILED_PRECONDITION, "cut off", () -> driver.create("clone", 10, "a"));
+        }
+        driver.requestsLeft.set(Integer.MAX_VALUE);
+        driver.controller.delete(id("a"));
+        assertFails(GrpcStatus.NOT_FOUND, "no volume a", () -> driver.create("clone", 10, "a"));
+        assertThat(root.readString("/volumes/clone/unfinished/f")).isEqualTo("only");
+    }
+
+    @Test
     void directoriesThatTheDriverHasNotMade_areNeverChanged() {
         root.createDirectories("/volumes/theirs/data");
         assertFails(GrpcStatus.FAILED_PRECONDITION, "has not made it", () -> driver.create("theirs", 10, ""));
