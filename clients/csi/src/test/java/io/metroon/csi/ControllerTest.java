@@ -6,6 +6,7 @@ import static io.metroon.csi.Driver.shared;
 import static io.metroon.csi.Driver.volume;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchException;
+import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.Empty;
 import io.metroon.client.Accounts;
@@ -23,6 +24,7 @@ import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,17 +80,11 @@ class ControllerTest {
     @Test
     void aDeletedVolume_isInTheTrash_andItsSnapshotsAndClonesStay() throws IOException {
         driver.create("a", 10 << 20, "");
-        for (int part = 0; part < 2; part++) {
-            Transaction files = root.transaction();
-            for (int file = 0; file < 600; file++) {
-                files.createFile("/volumes/a/data/" + part + "-" + file);
-            }
-            files.commit();
-        }
+        createFiles("a", 1_200);
         driver.snapshot("a", "x");
-        driver.create("clone", 10 << 20, "a");
+        createAsTheSidecar("clone", 10 << 20, "a");
         driver.controller.delete(id("a"));
-        driver.create("restored", 0, "a@x");
+        createAsTheSidecar("restored", 0, "a@x");
         driver.controller.deleteSnapshot(id("a@x"));
         assertThat(root.exists("/volumes/a")).isFalse();
         String recovered = undeleteAsTheRunbookSays("a");
@@ -100,7 +96,7 @@ class ControllerTest {
             for (String copy : List.of(recovered, "/volumes/clone/data", "/volumes/restored/data")) {
                 assertThat(root.entries(copy).count()).as(copy).isEqualTo(1_200);
                 assertFails(
-                        GrpcStatus.PERMISSION_DENIED, "", () -> ada.blocking().stat(copy + "/0-0"));
+                        GrpcStatus.PERMISSION_DENIED, "", () -> ada.blocking().stat(copy + "/0"));
             }
         }
     }
@@ -179,6 +175,35 @@ class ControllerTest {
         driver.controller.delete(id("a"));
         assertFails(GrpcStatus.NOT_FOUND, "no volume a", () -> driver.create("clone", 10, "a"));
         assertThat(root.readString("/volumes/clone/unfinished/f")).isEqualTo("only");
+    }
+
+    @Test
+    void aLargeClone_isHeldToItsClaimOnceItIsReady() {
+        int bytes = 64 << 20;
+        driver.create("a", bytes, "");
+        createFiles("a", 8_000);
+        root.createFile("/volumes/a/data/last");
+        root.truncate("/volumes/a/data/last", bytes);
+        createAsTheSidecar("clone", bytes, "a");
+        assertFails(GrpcStatus.RESOURCE_EXHAUSTED, "quota", () -> root.truncate("/volumes/clone/data/0", bytes));
+    }
+
+    private void createFiles(String volume, int count) {
+        for (int first = 0; first < count; first += 500) {
+            Transaction files = root.transaction();
+            for (int file = first; file < Math.min(count, first + 500); file++) {
+                files.createFile("/volumes/" + volume + "/data/" + file);
+            }
+            files.commit();
+        }
+    }
+
+    /** Repeats the call while it is aborted. */
+    private void createAsTheSidecar(String name, long bytes, String source) {
+        await().atMost(Duration.ofMinutes(1))
+                .ignoreExceptionsMatching(failure -> failure instanceof Exception exception
+                        && CsiException.of(exception).status.equals(GrpcStatus.ABORTED))
+                .until(() -> driver.create(name, bytes, source).equals(name));
     }
 
     @Test
