@@ -18,6 +18,7 @@ import io.metroon.client.Octets;
 import io.metroon.client.Operation;
 import io.metroon.client.Quota;
 import io.metroon.client.Transaction;
+import io.metroon.client.Trash;
 import io.metroon.client.Versions;
 import io.metroon.csi.wire.Capability;
 import io.vertx.grpc.common.GrpcStatus;
@@ -104,7 +105,7 @@ class ControllerTest {
     /** Returns where the files are then. */
     private String undeleteAsTheRunbookSays(String volume) throws IOException {
         String row = Files.readAllLines(Path.of("../../docs/operations/volumes.md")).stream()
-                .filter(line -> line.startsWith("| a claim was deleted"))
+                .filter(line -> line.startsWith("| a claim was deleted by mistake |"))
                 .findFirst()
                 .orElseThrow()
                 .replace("VOLUME", volume);
@@ -113,11 +114,31 @@ class ControllerTest {
             root.execute(Operation.Create.directory(MetroonPath.of(mkdir.group(2)))
                     .with(Attributes.NONE.mode(Integer.parseInt(mkdir.group(1), 8))));
         }
-        Matcher undelete = Pattern.compile("`metroon undelete (\\S+) (\\S+)`").matcher(row);
+        Matcher undelete =
+                Pattern.compile("`metroon undelete (--id ID )?(\\S+) (\\S+)`").matcher(row);
         assertThat(undelete.find()).isTrue();
-        root.trash()
-                .undelete(MetroonPath.of(undelete.group(1)), OptionalLong.empty(), MetroonPath.of(undelete.group(2)));
-        return undelete.group(2);
+        MetroonPath path = MetroonPath.of(undelete.group(2));
+        OptionalLong id = undelete.group(1) != null && row.contains("`metroon trash list`")
+                ? root.trash().list().stream()
+                        .filter(item -> item.path().equals(path))
+                        .mapToLong(Trash.Item::id)
+                        .findFirst()
+                : OptionalLong.empty();
+        root.trash().undelete(path, id, MetroonPath.of(undelete.group(3)));
+        return undelete.group(3);
+    }
+
+    @Test
+    void theRunbook_alsoUndeletesWhatTheDriverOfAnotherSuperuserHasDeleted() throws IOException {
+        root.setXattr("/", "trusted.superusers", "admins");
+        root.accounts().addUser("ada", List.of("admins"), "another password");
+        try (Clients ada = new Clients(
+                () -> MetroonClient.builder().endpoints(driver.node.url()).user("ada", "another password"), null)) {
+            driver.create("a", 10, "");
+            root.putContent("/volumes/a/data/f", "kept");
+            new ControllerService(ada, driver.layout).delete(id("a"));
+        }
+        assertThat(root.readString(undeleteAsTheRunbookSays("a") + "/f")).isEqualTo("kept");
     }
 
     @Test
