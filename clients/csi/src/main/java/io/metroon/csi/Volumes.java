@@ -49,6 +49,9 @@ final class Volumes {
 
     private static final long ENTRIES_MIN = 256;
 
+    /** How many entries the cluster lets a directory have that is renamed where versions are kept. */
+    private static final int RENAMED_ENTRIES_MAX = 5_000;
+
     /** Begins the name of a snapshot that lasts only until a clone is made. No id has a blank. */
     private static final String CLONE = "clone ";
 
@@ -111,6 +114,11 @@ final class Volumes {
         }
         long bytes = size(range, source.map(this::capacity).orElse(0L));
         MetroonPath home = layout.home(id);
+        MetroonPath unfinished = home.resolve(UNFINISHED);
+        requirePossibleBelowVersions(
+                home,
+                parameters,
+                source.map(from -> sameSource && client.exists(unfinished) ? unfinished : data(from)));
         Attributes marked = Attributes.NONE.xattr(SOURCE, Octets.of(source.orElse(NO_SOURCE)));
         if (begun.isEmpty()) {
             client.createDirectories(layout.root());
@@ -119,7 +127,6 @@ final class Volumes {
             abandon(id, begun.get());
             client.setAttributes(home, marked);
         }
-        MetroonPath unfinished = home.resolve(UNFINISHED);
         if (source.isEmpty()) {
             makeDirectory(unfinished, Attributes.NONE);
             // As an emptyDir, so that pods of any user can write. The umask would apply to a create.
@@ -150,13 +157,47 @@ final class Volumes {
         return bytes;
     }
 
+    /** Of a volume or a snapshot. */
+    private MetroonPath data(String id) {
+        return SnapshotId.parse(id)
+                .map(snapshot -> layout.home(snapshot).resolve(Layout.DATA))
+                .orElseGet(() -> layout.data(id));
+    }
+
+    /** Refuses before anything is copied, since versions would keep all of it. */
+    private void requirePossibleBelowVersions(
+            MetroonPath home, ClassParameters parameters, Optional<MetroonPath> content) {
+        Optional<MetroonPath> top = versionsAt(home).flatMap(Versions.Status::directory);
+        if (top.isEmpty()) {
+            return;
+        }
+        if (parameters.versions().isPresent()) {
+            throw new CsiException(
+                    GrpcStatus.FAILED_PRECONDITION,
+                    top.get() + " keeps versions, so a volume can't have its own: use a class without them");
+        }
+        // A walk begins with the directory itself.
+        if (content.flatMap(directory ->
+                        client.walk(directory).skip(1 + RENAMED_ENTRIES_MAX).findFirst())
+                .isPresent()) {
+            throw new CsiException(
+                    GrpcStatus.FAILED_PRECONDITION,
+                    top.get() + " keeps versions, so a clone or restore can have at most " + RENAMED_ENTRIES_MAX
+                            + " entries");
+        }
+    }
+
     /** How long this very directory keeps versions; empty if it keeps none. */
     private Optional<Duration> versions(MetroonPath directory) {
+        return versionsAt(directory)
+                .filter(status -> status.directory().equals(Optional.of(directory)))
+                .map(Versions.Status::keep);
+    }
+
+    /** Empty unless a directory at or above the path keeps versions. */
+    private Optional<Versions.Status> versionsAt(MetroonPath path) {
         try {
-            Versions.Status status = client.versions().status(directory);
-            return status.directory()
-                    .filter(top -> top.equals(directory) && status.state() != Versions.State.OFF)
-                    .map(top -> status.keep());
+            return Optional.of(client.versions().status(path)).filter(status -> status.state() != Versions.State.OFF);
         } catch (RefusedException refused) {
             // ENOSYS: a node of an earlier release.
             if (refused.is(ErrorCode.ENOENT) || refused.is(ErrorCode.ENOSYS)) {
@@ -233,7 +274,7 @@ final class Volumes {
         return bytes;
     }
 
-    /** Moves the files to the trash. The snapshots stay, and old versions go. */
+    /** Moves the files to the trash, or to the versions of a directory above. The snapshots stay, and the volume's own versions go. */
     void delete(String id) {
         Optional<String> source = source(id);
         if (source.isEmpty()) {

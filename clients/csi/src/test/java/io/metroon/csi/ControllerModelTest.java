@@ -158,7 +158,7 @@ class ControllerModelTest {
     }
 
     private void cutOff(Runnable call) {
-        driver.requestsLeft.set(random.nextInt(20));
+        driver.requestsLeft.set(random.nextInt(25));
         try {
             call.run();
         } catch (RefusedException | CsiException unheard) {

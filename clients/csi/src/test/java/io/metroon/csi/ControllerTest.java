@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -225,6 +226,52 @@ class ControllerTest {
                 .ignoreExceptionsMatching(failure -> failure instanceof Exception exception
                         && CsiException.of(exception).status.equals(GrpcStatus.ABORTED))
                 .until(() -> driver.create(name, bytes, source).equals(name));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/", "/volumes"})
+    void belowVersions_aClassWithVersionsIsRefused(String top) {
+        root.versions().set(MetroonPath.of(top), Versions.Settings.of(Versions.State.ENABLED));
+        assertFails(
+                GrpcStatus.FAILED_PRECONDITION,
+                top + " keeps versions",
+                () -> driver.controller.create(
+                        volume("a", 10, "").putParameters("versions", "1d").build()));
+        assertThat(root.walk("/volumes")).hasSize(1);
+    }
+
+    @Test
+    void belowVersions_onlyACopyThatIsTooLargeToRenameIsRefused() {
+        driver.create("a", 64 << 20, "");
+        createFiles("a", 5_000);
+        root.versions().set(driver.layout.root(), Versions.Settings.of(Versions.State.ENABLED));
+        createAsTheSidecar("fits", 64 << 20, "a");
+        root.createFile("/volumes/a/data/more");
+        driver.snapshot("a", "x");
+        for (String source : List.of("a", "a@x")) {
+            assertFails(
+                    GrpcStatus.FAILED_PRECONDITION,
+                    "/volumes keeps versions",
+                    () -> createAsTheSidecar("clone", 64 << 20, source));
+            assertThat(root.exists("/volumes/clone")).isFalse();
+        }
+    }
+
+    @Test
+    void belowVersions_aDeletedVolumeComesBackFromThem_andIsStillClosed() {
+        root.versions().set(driver.layout.root(), Versions.Settings.of(Versions.State.ENABLED));
+        driver.create("a", 10, "");
+        root.putContent("/volumes/a/data/f", "kept");
+        Instant before = Instant.now().plusMillis(5);
+        await().until(() -> Instant.now().isAfter(before.plusMillis(5)));
+        driver.controller.delete(id("a"));
+        assertThat(root.trash().list()).isEmpty();
+
+        assertThat(root.versions().restore(driver.layout.home("a"), before).complete())
+                .isTrue();
+        assertThat(root.readString("/volumes/a/data/f")).isEqualTo("kept");
+        assertThat(root.stat("/volumes/a").mode()).isEqualTo(0700);
+        assertFails(GrpcStatus.RESOURCE_EXHAUSTED, "quota", () -> root.putContent("/volumes/a/data/g", new byte[10]));
     }
 
     @Test
