@@ -166,7 +166,7 @@ public final class S3Gate implements Gate, Facade {
         return (operation == Operation.HEAD_OBJECT ? answer.compose(head -> sums.addTo(head, call)) : answer)
                 .recover(failure -> S3Error.ACCESS_DENIED.isCauseOf(failure)
                                 && !Listing.isRefusedBelow(operation, call.request(), failure)
-                        ? new PublicAccess(service, call, failure).answer(operation, http)
+                        ? new PublicAccess(namespaceOf(http), call, failure).answer(operation, http)
                         : Future.failedFuture(failure));
     }
 
