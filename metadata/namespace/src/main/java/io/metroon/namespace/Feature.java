@@ -121,6 +121,8 @@ public enum Feature {
     LATE_WRITES(14),
     /** A new quota or schedule doesn't end a lapsed delegation, whose holder may be waiting for room. */
     WAITING_HOLDERS(14),
+    /** A put that takes the place of hidden directories recalls the read delegations among them. */
+    RECALLING_PUTS(14),
     /** A multipart upload expires also after a restore, an undelete or a rename has brought it back. */
     RETURNED_UPLOADS(14),
     /** A multipart upload keeps the conditions of its begin among its headers. Earlier releases would make them the object's. */

@@ -315,6 +315,11 @@ public record Barrier(
         }
     }
 
+    @Override
+    public void clears(LookupResult place) {
+        requireNoneAt(place.path(), Checks.requireDentry(place).inode(), Reach.WHOLE);
+    }
+
     private void passOtherNames(FilePath path, Dentry file) {
         TreeView tree = new TreeView(view);
         if (!tree.has(Feature.WIDE_DELEGATIONS) || !tree.inode(file).isLinked()) {

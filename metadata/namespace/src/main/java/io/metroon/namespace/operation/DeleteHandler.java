@@ -80,6 +80,9 @@ public record DeleteHandler(
     private Reply remove(Command.Delete delete, boolean pastTheTrash) {
         LookupResult place = tree.open(delete.path(), false);
         Inode inode = requireRemovable(delete, place);
+        if (pastTheTrash && tree.has(Feature.RECALLING_PUTS)) {
+            tree.willClear(place);
+        }
         boolean frees = delete.freesQuota() && inode.isDirectory() && countsInTrash(inode);
         Tree.Fate fate = frees || pastTheTrash ? tree.fateOf(inode) : trash.accept(delete.path(), inode);
         tree.unlink(place, inode, fate);

@@ -11,4 +11,7 @@ public interface PathGuard {
 
     /** The walk ends here. */
     default void ended(LookupResult place) {}
+
+    /** The directory at which a walk has ended is going to be deleted with everything below it, though the command is no delete. */
+    default void clears(LookupResult place) {}
 }

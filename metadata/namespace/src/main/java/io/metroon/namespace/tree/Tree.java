@@ -694,6 +694,11 @@ public final class Tree extends TreeView {
         }
     }
 
+    /** See {@link PathGuard#clears}. */
+    public void willClear(LookupResult place) {
+        guard.clears(place);
+    }
+
     /** Makes changes at another time than that of the log entry. The first new entry gets a reserved number, unless that is 0. */
     public void stamped(long number, long nanos, Runnable changes) {
         long entryNanos = nowNanos;

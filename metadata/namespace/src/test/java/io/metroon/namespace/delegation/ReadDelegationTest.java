@@ -30,6 +30,10 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectInfo;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -84,6 +88,30 @@ class ReadDelegationTest {
                         new Command.Copy(path("/g"), true, path("/way/copy"), false),
                         new Command.Snapshot(new SnapshotChange.Rollback(path("/a"), Name.of("s"), Name.of("kept")))))
                 .allMatch(command -> tester.run(command) instanceof Reply.Delegated);
+    }
+
+    @Test
+    void aPutInThePlaceOfHiddenDirectories_waitsForOneBelow() throws IOException {
+        tester.must(
+                directory("/b"),
+                directory("/b/a"),
+                directory("/b/a/x"),
+                new Command.OnObjects(new ObjectChange.Delete(ObjectKey.of(path("/b"), "a/x/"), ObjectMatch.NONE)));
+        long hidden = lease(readDelegation("/b/a/x")).id();
+        Command put = new Command.OnObjects(new ObjectChange.Put(
+                ObjectKey.of(path("/b"), "a"), new byte[1], null, List.of(), ObjectInfo.NONE, ObjectMatch.NONE));
+
+        Reply reply = tester.run(put);
+        tester.reclaim();
+        tester.load(tester.snapshot());
+
+        assertThat(reply).isInstanceOf(Reply.Delegated.class);
+        tester.must(new Command.Lease(((Reply.Delegated) reply).recall()));
+        assertThat(lease(new Command.Lease(new LeaseChange.Renew(hidden))).delegation())
+                .returns(true, Lease.Delegation::recalled);
+        assertThat(tester.must(new Command.Lease(new LeaseChange.End(hidden)), put)
+                        .size())
+                .isEqualTo(1);
     }
 
     @Test
