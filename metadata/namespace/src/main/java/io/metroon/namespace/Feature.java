@@ -121,6 +121,8 @@ public enum Feature {
     LATE_WRITES(14),
     /** A new quota or schedule doesn't end a lapsed delegation, whose holder may be waiting for room. */
     WAITING_HOLDERS(14),
+    /** A lapsed delegation outlasts the commands that leave its tree, and the places and rights above it, as they are. */
+    SPARED_HOLDERS(14),
     /** A put that takes the place of hidden directories recalls the read delegations among them. */
     RECALLING_PUTS(14),
     /** A multipart upload expires also after a restore, an undelete or a rename has brought it back. */

@@ -1,5 +1,6 @@
 package io.metroon.namespace.delegation;
 
+import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Kinds;
@@ -16,6 +17,7 @@ import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.snapshot.SnapshotCost;
 import io.metroon.namespace.snapshot.VisibleTree;
@@ -117,7 +119,9 @@ public record Barrier(
                 snapshotted,
                 stamped,
                 (path, lease) -> {
-                    if (!onlyReads(command, path) && !(setsLimits(command) && tree.has(Feature.WAITING_HOLDERS))) {
+                    if (!onlyReads(command, path)
+                            && !(setsLimits(command) && tree.has(Feature.WAITING_HOLDERS))
+                            && !(changesElsewhere(command, path) && tree.has(Feature.SPARED_HOLDERS))) {
                         overridden.accept(lease);
                     }
                 });
@@ -156,6 +160,25 @@ public record Barrier(
         }
         return (command instanceof Command.Copy copy && path.equals(copy.from()))
                 || (command instanceof Command.Snapshot snapshot && snapshot.change() instanceof SnapshotChange.Create);
+    }
+
+    /** Whether a command only starts from one of its paths: for a condition, a copy, a token, or a snapshot that exists. */
+    private static boolean changesElsewhere(Command command, FilePath path) {
+        if (command instanceof Command.OnObjects objects) {
+            return objects.change() instanceof ObjectChange.Copy copy
+                    && path.equals(copy.source().path())
+                    && !path.equals(copy.path());
+        }
+        if (command instanceof Command.Snapshot snapshot) {
+            SnapshotChange change = snapshot.change();
+            return change instanceof SnapshotChange.Restore restore
+                    ? path.equals(restore.source())
+                    : change instanceof SnapshotChange.Alter || change instanceof SnapshotChange.Delete;
+        }
+        // The command inside a guard has its own barrier.
+        return command instanceof Command.Guarded
+                || (command instanceof Command.Account account
+                        && account.change() instanceof AccountChange.CreateToken);
     }
 
     private static boolean setsLimits(Command command) {

@@ -20,6 +20,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.snapshot.VisibleTree;
+import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.store.Rows;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;
@@ -89,12 +90,15 @@ public final class DelegationHandler implements TreeObserver {
         return mayExistAt(rows.revision()) ? guarded(command, null, handler) : command.dispatch(handler);
     }
 
-    /** A command that is refused ends no lapsed delegation, so nobody can destroy unsent changes without the right to change that tree. */
+    /** A command that is refused or changes no row ends no lapsed delegation. It needs no right to change that tree. */
     private Reply guarded(Command command, @Nullable DelegationRow stamped, Command.Handler<Reply> handler) {
         Set<Long> overridden = new TreeSet<>();
+        Digest before = rows.digest();
         Reply reply =
                 tree.guarded(Barrier.of(command, tree, stamped, overridden::add), () -> command.dispatch(handler));
-        if (overridden.isEmpty() || reply instanceof Refusal) {
+        if (overridden.isEmpty()
+                || reply instanceof Refusal
+                || (tree.has(Feature.SPARED_HOLDERS) && rows.digest().equals(before))) {
             return reply;
         }
         return rows.counted(false, () -> {

@@ -16,8 +16,11 @@ import static io.metroon.namespace.machine.Tester.stamped;
 import static io.metroon.namespace.machine.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.ChangeWatch;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.Guard;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
@@ -29,10 +32,14 @@ import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
+import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Lease;
 import io.metroon.namespace.model.Name;
+import io.metroon.namespace.model.object.ObjectChange;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectMatch;
 import io.metroon.namespace.restore.RestoreTest;
 import io.metroon.namespace.store.Digest;
 import io.metroon.namespace.tree.TreeView;
@@ -298,6 +305,95 @@ class DelegationTest {
         tester.must(quota("/a/b/d", Quota.UNLIMITED, 200 << 20));
 
         tester.must(stamped(lease, number, 0, file("/a/b/d/late")));
+    }
+
+    /** Lets a delegation lapse whose directory has the file f, and the snapshot s. */
+    private void lapseWithAFileAndASnapshot() {
+        end();
+        tester.must(content("/a/b/d/f", "text"), directory("/a/b/d/sub"), take("/a/b/d", "s"));
+        lease = lease(tester.run(wide("/a/b/d", 0))).id();
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
+    }
+
+    private static ObjectKey key(String key) {
+        return ObjectKey.of(path("/a"), key);
+    }
+
+    private static Command copyObject(String from, String to) {
+        return new Command.OnObjects(
+                new ObjectChange.Copy(key(to), key(from), ObjectMatch.NONE, null, ObjectMatch.NONE));
+    }
+
+    private static Command deleteObject(String key) {
+        return new Command.OnObjects(new ObjectChange.Delete(key(key), ObjectMatch.NONE));
+    }
+
+    private static Command makeDirectories(String path) {
+        return new Command.Create(
+                path(path), EntryType.DIRECTORY, null, true, Attributes.NONE, Command.IfExists.KEEP, Condition.NONE);
+    }
+
+    private static Command unlessLocked(String path, Command command) {
+        Guard.Term unlocked = new Guard.Term(true, "token", null);
+        return new Guard(List.of(), List.of(new Guard.Alternative(path(path), List.of(unlocked)))).around(command);
+    }
+
+    static Stream<Command> commandsThatLeaveTheTreeAsItIs() {
+        return Stream.of(
+                copyObject("b/d/f", "copy"),
+                makeDirectories("/a/b/d/sub"),
+                deleteObject("b/d/missing"),
+                RestoreTest.restore("/a/b/d/.snapshot/s/f", "/other/f"),
+                new Command.Snapshot(new SnapshotChange.Delete(path("/a/b/d"), Name.of("s"))),
+                new Command.Snapshot(new SnapshotChange.Alter(path("/a/b/d"), Name.of("s"), Name.of("t"), true)),
+                unlessLocked("/a/b/d/f", file("/other/f")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("commandsThatLeaveTheTreeAsItIs")
+    void aLapsedHolder_outlastsWhatLeavesItsTreeAsItIs(Command command) {
+        lapseWithAFileAndASnapshot();
+
+        assertThat(tester.run(command)).isNotInstanceOfAny(Reply.Delegated.class, Refusal.class);
+
+        tester.must(stamped(lease, 0, 0, Tester.delete("/a/b/d/f")), stamped(lease, 0, 0, Tester.delete("/a/b/d/sub")));
+    }
+
+    @Test
+    void aLapsedHolder_outlastsANewTokenForItsDirectory() {
+        end();
+        tester.run(new Command.Account(new AccountChange.PutUser("root", true, List.of(), new byte[1])));
+        lease = lease(tester.run(by("root", delegate("/a/b/d")))).id();
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
+        AccountChange token = new AccountChange.CreateToken(new byte[32], path("/a/b/d"), true, 0, "label");
+
+        assertThat(tester.run(by("root", new Command.Account(token)))).isInstanceOf(Reply.Done.class);
+
+        assertThat(tester.run(by("root", stamped(lease, 0, 0, file("/a/b/d/late")))))
+                .isInstanceOf(Reply.Results.class);
+    }
+
+    static Stream<Command> similarCommandsThatChangeTheTree() {
+        return Stream.of(
+                copyObject("b/d/f", "b/d/copy"),
+                copyObject("b/d/f", "b/d/f"),
+                makeDirectories("/a/b/d/sub/new"),
+                deleteObject("b/d/f"),
+                RestoreTest.restore("/a/b/d/.snapshot/s/f", "/a/b/d/g"),
+                RestoreTest.restore("/a/b/d/.snapshot/s/f", null),
+                unlessLocked("/a/b/d/f", file("/a/b/d/g")),
+                new Command.Lock(path("/a/b/d/f"), "t", true, true, new byte[0], 5_000));
+    }
+
+    @ParameterizedTest
+    @MethodSource("similarCommandsThatChangeTheTree")
+    void aLapsedHolder_isFencedByTheSameCommands_ifTheyChangeItsTree(Command command) {
+        lapseWithAFileAndASnapshot();
+
+        assertThat(tester.run(command)).isNotInstanceOfAny(Reply.Delegated.class, Refusal.class);
+
+        assertThat(tester.refused(stamped(lease, 0, 0, file("/a/b/d/late"))).code())
+                .isEqualTo(ErrorCode.EFENCED);
     }
 
     static Stream<Command> conflictingChanges() {
