@@ -13,12 +13,14 @@ import io.metroon.namespace.lease.LeaseKey;
 import io.metroon.namespace.lease.LeaseRow;
 import io.metroon.namespace.lease.Leases;
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.snapshot.SnapshotCost;
 import io.metroon.namespace.snapshot.VisibleTree;
 import io.metroon.namespace.store.View;
@@ -65,6 +67,9 @@ public record Barrier(
         implements PathGuard {
     private static final int DIRECTORIES_MAX = 4_096;
 
+    /** The prefix of the extended attributes in which the gateway keeps WebDAV's dead properties. */
+    private static final String DEAD_PROPERTIES = "metroon.dav.";
+
     /** The delegations that a request concerns if its path ends at a directory, by their depth below that. */
     enum Reach {
         NONE(1, 0),
@@ -75,7 +80,7 @@ public record Barrier(
         BELOW(1, LeaseChange.Recall.ALL),
         /** Also that of the directory itself, even if the request is its holder's. */
         WHOLE(0, LeaseChange.Recall.ALL),
-        /** As {@link #BELOW}, for a sum or a change of times, which go on with what a silent holder has sent so far. */
+        /** As {@link #BELOW}, for a sum or a change of times or labels, which go on with what a silent holder has sent so far. */
         ANSWERING_BELOW(1, LeaseChange.Recall.ALL),
         /** As {@link #WHOLE}, for a snapshot, a pinned revision or a quota. These change nothing in a silent holder's tree. */
         ANSWERING(0, LeaseChange.Recall.ALL);
@@ -111,9 +116,7 @@ public record Barrier(
         Barrier barrier = new Barrier(
                 view,
                 tree.permissions(),
-                setsOnlyTimes(command) && tree.has(Feature.LASTING_DELEGATIONS)
-                        ? Reach.ANSWERING_BELOW
-                        : command.dispatch(new CommandReach()),
+                reachOf(command, tree),
                 concerned,
                 (path, held) -> asksToRead(command) || (held.isReadOnly() && onlyReads(command, path)),
                 snapshotted,
@@ -129,6 +132,14 @@ public record Barrier(
             barrier.requireNoneAt(FilePath.ROOT, TreeView.ROOT, barrier.reach);
         }
         return barrier;
+    }
+
+    private static Reach reachOf(Command command, Tree tree) {
+        if ((setsOnlyTimes(command) && tree.has(Feature.LASTING_DELEGATIONS))
+                || (setsOnlyLabels(command) && tree.has(Feature.SPARED_HOLDERS))) {
+            return Reach.ANSWERING_BELOW;
+        }
+        return command.dispatch(new CommandReach());
     }
 
     private static Barrier ofQuery(VisibleTree tree, Reach reach, Predicate<DelegationRow> concerned) {
@@ -189,10 +200,24 @@ public record Barrier(
 
     private static boolean setsOnlyTimes(Command command) {
         return command instanceof Command.SetAttributes set
-                && set.attributes().mode() == null
-                && set.attributes().owner() == null
-                && set.attributes().group() == null
+                && keepsModeAndOwners(set.attributes())
                 && set.attributes().xattrs().isEmpty();
+    }
+
+    /** Whether a command sets nothing on which rights below depend. What lifecycle rules delete passes a barrier of its own. */
+    private static boolean setsOnlyLabels(Command command) {
+        if (command instanceof Command.OnObjects objects) {
+            return objects.change() instanceof ObjectChange.Configure set
+                    && (set.kind() == ObjectSetting.Kind.TAGS || set.kind() == ObjectSetting.Kind.LIFECYCLE);
+        }
+        return command instanceof Command.SetAttributes set
+                && keepsModeAndOwners(set.attributes())
+                && set.attributes().xattrs().keySet().stream()
+                        .allMatch(name -> name.startsWith("user.") || name.startsWith(DEAD_PROPERTIES));
+    }
+
+    private static boolean keepsModeAndOwners(Attributes attributes) {
+        return attributes.mode() == null && attributes.owner() == null && attributes.group() == null;
     }
 
     /** Stops a query whose answer a holder may have changed. Later pages and earlier revisions show the past, and pass. */

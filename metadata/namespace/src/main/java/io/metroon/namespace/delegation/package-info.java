@@ -18,7 +18,7 @@
  * <p>A read delegation only keeps the names of its tree as they are. Its holder answers no change, so reads pass it, and files there may be open.
  * Its lease is short, and ends instead of lapsing.
  *
- * <p>Invariants: delegations don't nest; a delegated directory and those above it keep their places and attributes, apart from what the holder
+ * <p>Invariants: delegations don't nest; a delegated directory and those above it keep their places and rights, apart from what the holder
  * sets; unless it is a read delegation, no other client has a handle of a file in the tree, except for reading after a lapse ({@link Obstacles}). In a wide delegation a file
  * may have names outside, by which others change it without a recall. So the holder answers for a file only while it knows that all
  * its names are inside.

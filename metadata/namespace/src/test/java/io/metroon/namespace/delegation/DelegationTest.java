@@ -40,8 +40,10 @@ import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectMatch;
+import io.metroon.namespace.model.object.ObjectSetting;
 import io.metroon.namespace.restore.RestoreTest;
 import io.metroon.namespace.store.Digest;
+import io.metroon.namespace.tree.Acl;
 import io.metroon.namespace.tree.TreeView;
 import java.io.IOException;
 import java.time.Duration;
@@ -396,8 +398,42 @@ class DelegationTest {
                 .isEqualTo(ErrorCode.EFENCED);
     }
 
+    private static Command setAttribute(String path, String name, String value) {
+        Map<String, Attributes.Setting> xattrs = Map.of(name, new Attributes.Setting(Tester.bytes(value)));
+        return Tester.change(path, new Attributes(null, null, null, null, null, null, xattrs, null));
+    }
+
+    private static Command configure(String bucket, ObjectSetting.Kind kind) {
+        return new Command.OnObjects(
+                new ObjectChange.Configure(path(bucket), kind, ObjectSetting.Value.of(new byte[1])));
+    }
+
+    static Stream<Command> labelsAbove() {
+        return Stream.of(
+                setAttribute("/a", "user.colour", "red"),
+                setAttribute("/a/b", "metroon.dav.colour", "red"),
+                configure("/a", ObjectSetting.Kind.TAGS),
+                configure("/a", ObjectSetting.Kind.LIFECYCLE));
+    }
+
+    @ParameterizedTest
+    @MethodSource("labelsAbove")
+    void aLabelOfADirectoryAbove_waitsForAHolder_andSparesALapsedOne(Command label) {
+        assertThat(tester.run(label)).isInstanceOf(Reply.Delegated.class);
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
+
+        assertThat(tester.run(label)).isNotInstanceOfAny(Reply.Delegated.class, Refusal.class);
+
+        tester.must(stamped(lease, inode, 0, file("/a/b/d/late")));
+    }
+
     static Stream<Command> conflictingChanges() {
         return Stream.of(
+                setAttribute("/a", Acl.DEFAULT, "user::rwx\ngroup::r-x\nother::---\n"),
+                setAttribute("/a/b/d", "user.colour", "red"),
+                configure("/a", ObjectSetting.Kind.ACL),
+                configure("/a", ObjectSetting.Kind.POLICY),
+                configure("/a/b/d", ObjectSetting.Kind.TAGS),
                 file("/way/f"),
                 chmod("/a", 0),
                 deleteAll("/a/b"),
