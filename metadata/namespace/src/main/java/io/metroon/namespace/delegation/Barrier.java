@@ -83,7 +83,9 @@ public record Barrier(
         /** As {@link #BELOW}, for a sum or a change of times or labels, which go on with what a silent holder has sent so far. */
         ANSWERING_BELOW(1, LeaseChange.Recall.ALL),
         /** As {@link #WHOLE}, for a snapshot, a pinned revision or a quota. These change nothing in a silent holder's tree. */
-        ANSWERING(0, LeaseChange.Recall.ALL);
+        ANSWERING(0, LeaseChange.Recall.ALL),
+        /** As {@link #ANSWERING}, for a snapshot or schedule. It would keep the holder of a directory above from deleting this one. */
+        KEEPING(0, LeaseChange.Recall.ALL);
 
         private final int from;
         private final int to;
@@ -94,7 +96,7 @@ public record Barrier(
         }
 
         boolean passesSilent() {
-            return this == ANSWERING || this == ANSWERING_BELOW;
+            return this == ANSWERING || this == ANSWERING_BELOW || this == KEEPING;
         }
     }
 
@@ -139,7 +141,9 @@ public record Barrier(
                 || (setsOnlyLabels(command) && tree.has(Feature.SPARED_HOLDERS))) {
             return Reach.ANSWERING_BELOW;
         }
-        return command.dispatch(new CommandReach());
+        return addsSnapshots(command) && tree.has(Feature.SPARED_HOLDERS)
+                ? Reach.KEEPING
+                : command.dispatch(new CommandReach());
     }
 
     private static Barrier ofQuery(VisibleTree tree, Reach reach, Predicate<DelegationRow> concerned) {
@@ -196,6 +200,13 @@ public record Barrier(
         return command instanceof Command.SetQuota
                 || (command instanceof Command.Snapshot snapshot
                         && snapshot.change() instanceof SnapshotChange.Schedule);
+    }
+
+    private static boolean addsSnapshots(Command command) {
+        return command instanceof Command.Snapshot snapshot
+                && (snapshot.change() instanceof SnapshotChange.Create
+                        || (snapshot.change() instanceof SnapshotChange.Schedule schedule
+                                && schedule.everyMillis() != 0));
     }
 
     private static boolean setsOnlyTimes(Command command) {
@@ -356,6 +367,9 @@ public record Barrier(
             throw Checks.refused(ErrorCode.EINVAL, place.path(), "not in the directory of lease " + stamped.lease());
         }
         if (reach != Reach.NONE && place.dentry() != null && place.dentry().isDirectory()) {
+            if (reach == Reach.KEEPING) {
+                requireNoLapsedAbove(place.path(), place.dentry().inode());
+            }
             requireNoneAt(
                     place.path(), place.dentry().inode(), place.path().equals(snapshotted) ? Reach.ANSWERING : reach);
         } else if (reach == Reach.OTHER_NAMES && place.dentry() != null) {
@@ -366,6 +380,21 @@ public record Barrier(
     @Override
     public void clears(LookupResult place) {
         requireNoneAt(place.path(), Checks.requireDentry(place).inode(), Reach.WHOLE);
+    }
+
+    private void requireNoLapsedAbove(FilePath path, long directory) {
+        TreeView tree = new TreeView(view);
+        for (long at = directory; at != TreeView.ROOT; ) {
+            at = tree.parent(at);
+            long lease = view.number(new LeaseKey.Delegated(at));
+            if (lease != 0 && new Delegations(view).yields(lease)) {
+                throw Checks.refused(
+                        ErrorCode.EBUSY,
+                        path,
+                        "the client with lease " + lease
+                                + " is away, and may have deleted this directory: wait for it, or evict it");
+            }
+        }
     }
 
     private void passOtherNames(FilePath path, Dentry file) {

@@ -9,6 +9,7 @@
  *
  * <p>A lease that has lapsed stops nobody. Reads get the stored rows, and the holder can still add its changes when it is back. The first
  * change by another client that could contradict them revokes the lease. A command that changes nothing there counts as a read.
+ * A snapshot below the delegated directory is refused, since it would make the holder's deletes fail.
  *
  * <p>Only who needs the tree waits that long. Reads ignore delegations behind directories that are closed to their caller. A holder that sends
  * nothing through three seconds of recalls is silent: sums, quotas and snapshots above it go on with the stored rows, as after its crash.

@@ -427,6 +427,28 @@ class DelegationTest {
         tester.must(stamped(lease, inode, 0, file("/a/b/d/late")));
     }
 
+    static Stream<Command> snapshotsBelow() {
+        return Stream.of(
+                take("/way/sub", "s"),
+                new Command.Snapshot(new SnapshotChange.Schedule(path("/a/b/d/sub"), Name.of("h"), 60_000, 1)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("snapshotsBelow")
+    void aSnapshotBelowALapsedHoldersDirectory_isRefused_sinceTheHolderMayHaveDeletedThat(Command snapshot) {
+        tester.must(stamped(lease, inode, 0, directory("/a/b/d/sub")));
+        List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
+
+        Reply reply = tester.run(snapshot);
+        tester.pass(60_000);
+
+        tester.must(stamped(lease, 0, 0, Tester.delete("/a/b/d/sub")));
+        assertThat(reply).isInstanceOfSatisfying(Refusal.class, refusal -> {
+            assertThat(refusal.code()).isEqualTo(ErrorCode.EBUSY);
+            assertThat(refusal.detail()).contains("lease " + lease);
+        });
+    }
+
     static Stream<Command> conflictingChanges() {
         return Stream.of(
                 setAttribute("/a", Acl.DEFAULT, "user::rwx\ngroup::r-x\nother::---\n"),
