@@ -20,7 +20,8 @@
  * Its lease is short, and ends instead of lapsing.
  *
  * <p>Invariants: delegations don't nest; a delegated directory and those above it keep their places and rights, apart from what the holder
- * sets; unless it is a read delegation, no other client has a handle of a file in the tree, except for reading after a lapse ({@link Obstacles}). In a wide delegation a file
+ * sets; unless it is a read delegation, no other client has a handle of a file in the tree, except for reading after a lapse ({@link Obstacles}).
+ * Requests through such a handle pass no barrier, even those that change the file. In a wide delegation a file
  * may have names outside, by which others change it without a recall. So the holder answers for a file only while it knows that all
  * its names are inside.
  */
