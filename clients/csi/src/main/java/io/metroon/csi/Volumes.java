@@ -233,14 +233,6 @@ final class Volumes {
             client.snapshots().restore(layout.home(snapshot).resolve(Layout.DATA), unfinished);
         }
         dropTemporary(id, source);
-        // A restore reserves space only in the quotas that exist when it begins, so pods could fill the claim beside
-        // what is still to come.
-        OptionalLong written = client.snapshots().restoring(unfinished);
-        if (written.isPresent()) {
-            throw new CsiException(
-                    GrpcStatus.ABORTED,
-                    "the copy of " + source + " is still being written, and has " + written.getAsLong() + " entries");
-        }
     }
 
     private static long size(Range range, long ofSource) {

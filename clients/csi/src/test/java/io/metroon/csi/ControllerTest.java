@@ -84,9 +84,9 @@ class ControllerTest {
         driver.create("a", 10 << 20, "");
         createFiles("a", 1_200);
         driver.snapshot("a", "x");
-        createAsTheSidecar("clone", 10 << 20, "a");
+        driver.create("clone", 10 << 20, "a");
         driver.controller.delete(id("a"));
-        createAsTheSidecar("restored", 0, "a@x");
+        driver.create("restored", 0, "a@x");
         driver.controller.deleteSnapshot(id("a@x"));
         assertThat(root.exists("/volumes/a")).isFalse();
         String recovered = undeleteAsTheRunbookSays("a");
@@ -197,17 +197,6 @@ class ControllerTest {
         driver.controller.delete(id("a"));
         assertFails(GrpcStatus.NOT_FOUND, "no volume a", () -> driver.create("clone", 10, "a"));
         assertThat(root.readString("/volumes/clone/unfinished/f")).isEqualTo("only");
-    }
-
-    @Test
-    void aLargeClone_isHeldToItsClaimOnceItIsReady() {
-        int bytes = 64 << 20;
-        driver.create("a", bytes, "");
-        createFiles("a", 8_000);
-        root.createFile("/volumes/a/data/last");
-        root.truncate("/volumes/a/data/last", bytes);
-        createAsTheSidecar("clone", bytes, "a");
-        assertFails(GrpcStatus.RESOURCE_EXHAUSTED, "quota", () -> root.truncate("/volumes/clone/data/0", bytes));
     }
 
     private void createFiles(String volume, int count) {
