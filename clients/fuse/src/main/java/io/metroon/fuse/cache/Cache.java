@@ -982,9 +982,7 @@ public final class Cache {
             dropAll();
             return true;
         }
-        if (stat.isDirectory() && from != null) {
-            table.moveStrays(from, to);
-        }
+        boolean movedStrays = stat.isDirectory() && from != null && table.moveStrays(from, to);
         boolean lost = from != null && !echoes.remove(new Echo(revision, false, stat.inode(), from.name()));
         boolean got = to != null && !echoes.remove(new Echo(revision, true, stat.inode(), to.name()));
         List<Link> links = node != null && (lost || got) ? List.copyOf(node.links) : null;
@@ -1004,7 +1002,7 @@ public final class Cache {
                 dropAll();
             }
         }
-        return (stat.isDirectory() && from != null && to != null)
+        return movedStrays
                 || (node != null
                         && links != null
                         && (!links.equals(node.links) || (links.isEmpty() && node.fate != Fate.REMOVED_HERE)));

@@ -75,6 +75,8 @@ public record Barrier(
         NONE(1, 0),
         /** None below, but those above any name of a file. A handle would still lead there when the names outside are gone. */
         OTHER_NAMES(1, 0),
+        /** None below, for a token. It follows its directory, which a lapsed holder above may have moved. */
+        BINDING(1, 0),
         /** A listing shows their attributes. */
         ENTRIES(1, 1),
         BELOW(1, LeaseChange.Recall.ALL),
@@ -141,6 +143,9 @@ public record Barrier(
                 || (setsOnlyLabels(command) && tree.has(Feature.SPARED_HOLDERS))) {
             return Reach.ANSWERING_BELOW;
         }
+        if (createsToken(command) && tree.has(Feature.SPARED_HOLDERS)) {
+            return Reach.BINDING;
+        }
         return addsSnapshots(command) && tree.has(Feature.SPARED_HOLDERS)
                 ? Reach.KEEPING
                 : command.dispatch(new CommandReach());
@@ -191,9 +196,11 @@ public record Barrier(
                     : change instanceof SnapshotChange.Alter || change instanceof SnapshotChange.Delete;
         }
         // The command inside a guard has its own barrier.
-        return command instanceof Command.Guarded
-                || (command instanceof Command.Account account
-                        && account.change() instanceof AccountChange.CreateToken);
+        return command instanceof Command.Guarded || createsToken(command);
+    }
+
+    private static boolean createsToken(Command command) {
+        return command instanceof Command.Account account && account.change() instanceof AccountChange.CreateToken;
     }
 
     private static boolean setsLimits(Command command) {
@@ -367,7 +374,7 @@ public record Barrier(
             throw Checks.refused(ErrorCode.EINVAL, place.path(), "not in the directory of lease " + stamped.lease());
         }
         if (reach != Reach.NONE && place.dentry() != null && place.dentry().isDirectory()) {
-            if (reach == Reach.KEEPING) {
+            if (reach == Reach.KEEPING || reach == Reach.BINDING) {
                 requireNoLapsedAbove(place.path(), place.dentry().inode());
             }
             requireNoneAt(
@@ -392,7 +399,7 @@ public record Barrier(
                         ErrorCode.EBUSY,
                         path,
                         "the client with lease " + lease
-                                + " is away, and may have deleted this directory: wait for it, or evict it");
+                                + " is away, and may have moved or deleted this directory: wait for it, or evict it");
             }
         }
     }

@@ -90,7 +90,11 @@ public final class DelegationHandler implements TreeObserver {
         return mayExistAt(rows.revision()) ? guarded(command, null, handler) : command.dispatch(handler);
     }
 
-    /** A command that is refused or changes no row ends no lapsed delegation. It needs no right to change that tree. */
+    private static boolean fencesWriters(Command command) {
+        return command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recover;
+    }
+
+    /** A command that is refused or changes no row ends no lapsed delegation, or a user without the right to change that tree could destroy unsent changes. */
     private Reply guarded(Command command, @Nullable DelegationRow stamped, Command.Handler<Reply> handler) {
         Set<Long> overridden = new TreeSet<>();
         Digest before = rows.digest();
@@ -98,7 +102,7 @@ public final class DelegationHandler implements TreeObserver {
                 tree.guarded(Barrier.of(command, tree, stamped, overridden::add), () -> command.dispatch(handler));
         if (overridden.isEmpty()
                 || reply instanceof Refusal
-                || (tree.has(Feature.SPARED_HOLDERS) && rows.digest().equals(before))) {
+                || (tree.has(Feature.SPARED_HOLDERS) && rows.digest().equals(before) && !fencesWriters(command))) {
             return reply;
         }
         return rows.counted(false, () -> {

@@ -362,13 +362,17 @@ class DelegationTest {
     }
 
     @Test
-    void aLapsedHolder_outlastsANewTokenForItsDirectory() {
+    void aLapsedHolder_outlastsANewTokenForItsDirectory_andNoneIsMadeForOneThatItMayHaveMoved() {
         end();
+        tester.must(directory("/a/b/d/sub"));
         tester.run(new Command.Account(new AccountChange.PutUser("root", true, List.of(), new byte[1])));
         lease = lease(tester.run(by("root", delegate("/a/b/d")))).id();
         List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
         AccountChange token = new AccountChange.CreateToken(new byte[32], path("/a/b/d"), true, 0, "label");
+        AccountChange below = new AccountChange.CreateToken(new byte[32], path("/a/b/d/sub"), true, 0, "label");
 
+        assertThat(tester.refused(by("root", new Command.Account(below))).code())
+                .isEqualTo(ErrorCode.EBUSY);
         assertThat(tester.run(by("root", new Command.Account(token)))).isInstanceOf(Reply.Done.class);
 
         assertThat(tester.run(by("root", stamped(lease, 0, 0, file("/a/b/d/late")))))
@@ -384,7 +388,8 @@ class DelegationTest {
                 RestoreTest.restore("/a/b/d/.snapshot/s/f", "/a/b/d/g"),
                 RestoreTest.restore("/a/b/d/.snapshot/s/f", null),
                 unlessLocked("/a/b/d/f", file("/a/b/d/g")),
-                new Command.Lock(path("/a/b/d/f"), "t", true, true, new byte[0], 5_000));
+                new Command.Lock(path("/a/b/d/f"), "t", true, true, new byte[0], 5_000),
+                new Command.Lease(new LeaseChange.Recover(path("/a/b/d/f"))));
     }
 
     @ParameterizedTest
@@ -447,6 +452,13 @@ class DelegationTest {
             assertThat(refusal.code()).isEqualTo(ErrorCode.EBUSY);
             assertThat(refusal.detail()).contains("lease " + lease);
         });
+    }
+
+    @Test
+    void aSnapshotOfADirectoryThatOnlyASnapshotHas_isRefusedAsWithoutDelegations() {
+        tester.must(directory("/other/gone"), take("/other", "s"), Tester.delete("/other/gone"));
+
+        assertThat(tester.refused(take("/other/.snapshot/s/gone", "t")).code()).isEqualTo(ErrorCode.EPERM);
     }
 
     static Stream<Command> conflictingChanges() {
