@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>A program writes a file in many commands, and only their result is worth keeping. So a write continues a version if it comes through a handle
  * of the same user that was open when that began, or appends after anybody's append; but not after a minute's rest or a put, and not if it cuts bytes off.
- * A locked version is continued only through such a handle, of any user, and by no write that replaces a byte.
+ * A locked version is continued only through such a handle, for an append also of another user, and by no write that replaces a byte.
  */
 public final class PathHistory {
     private static final long REST_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -211,7 +211,7 @@ public final class PathHistory {
         boolean wasOpen = handle != null && RowFormat.revision(handle) <= head.began();
         return head.info().lock().retention() == null
                 ? (wasOpen && isOwn(head)) || (write == Write.APPENDS && head.byAppend())
-                : wasOpen && write != Write.OVERWRITES;
+                : wasOpen && (write == Write.APPENDS || (write == Write.FILLS_HOLE && isOwn(head)));
     }
 
     private VersionInfo markerInfo(Position position) {

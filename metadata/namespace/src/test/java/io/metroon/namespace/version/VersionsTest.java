@@ -156,6 +156,16 @@ class VersionsTest {
     }
 
     @Test
+    void anotherUserWhoFillsAHole_endsALockedVersion() {
+        tester.must(History.lock("/v", VersionLock.Mode.COMPLIANCE, History.DAY), content("/v/f", ""));
+        tester.must(chmod("/v/f", 0666));
+        FilePath ofAda = open(command -> by("ada", command), "/v/f", false);
+        FilePath ofBob = open(command -> by("bob", command), "/v/f", false);
+        tester.must(by("ada", through(ofAda, 1 << 20, "end")), by("bob", through(ofBob, 1 << 19, "hole")));
+        assertThat(root.list("/v/f")).extracting(one -> one.info().user()).startsWith("bob", "ada");
+    }
+
+    @Test
     void aSeriesOfAppends_isOneVersion_whichARestoreCallsUnfinished() {
         tester.must(content("/v/log", "a"), write("/v/log", Command.Write.APPEND, "b"));
         long between = root.moment();
