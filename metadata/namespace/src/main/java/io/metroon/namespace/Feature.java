@@ -121,7 +121,7 @@ public enum Feature {
     LATE_WRITES(14),
     /** A new quota or schedule doesn't end a lapsed delegation, whose holder may be waiting for room. */
     WAITING_HOLDERS(14),
-    /** A lapsed delegation outlasts the commands that leave its tree, and the places and rights above it, as they are. No snapshot is taken below its directory. */
+    /** A lapsed delegation outlasts the commands that leave its tree, and the places and rights above it, as they are. No snapshot or token is made below its directory. */
     SPARED_HOLDERS(14),
     /** A put that takes the place of hidden directories recalls the read delegations among them. */
     RECALLING_PUTS(14),

@@ -75,7 +75,7 @@ public record Barrier(
         NONE(1, 0),
         /** None below, but those above any name of a file. A handle would still lead there when the names outside are gone. */
         OTHER_NAMES(1, 0),
-        /** None below, for a token. It follows its directory, which a lapsed holder above may have moved. */
+        /** None below, for a token. It follows its entry, which a lapsed holder above may have moved. */
         BINDING(1, 0),
         /** A listing shows their attributes. */
         ENTRIES(1, 1),
@@ -379,6 +379,9 @@ public record Barrier(
             }
             requireNoneAt(
                     place.path(), place.dentry().inode(), place.path().equals(snapshotted) ? Reach.ANSWERING : reach);
+        } else if (reach == Reach.BINDING && place.dentry() != null && place.hasPath()) {
+            requireNotLapsed(place.path(), place.directory());
+            requireNoLapsedAbove(place.path(), place.directory());
         } else if (reach == Reach.OTHER_NAMES && place.dentry() != null) {
             passOtherNames(place.path(), place.dentry());
         }
@@ -393,14 +396,18 @@ public record Barrier(
         TreeView tree = new TreeView(view);
         for (long at = directory; at != TreeView.ROOT; ) {
             at = tree.parent(at);
-            long lease = view.number(new LeaseKey.Delegated(at));
-            if (lease != 0 && new Delegations(view).yields(lease)) {
-                throw Checks.refused(
-                        ErrorCode.EBUSY,
-                        path,
-                        "the client with lease " + lease
-                                + " is away, and may have moved or deleted this directory: wait for it, or evict it");
-            }
+            requireNotLapsed(path, at);
+        }
+    }
+
+    private void requireNotLapsed(FilePath path, long directory) {
+        long lease = view.number(new LeaseKey.Delegated(directory));
+        if (lease != 0 && new Delegations(view).yields(lease)) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    path,
+                    "the client with lease " + lease
+                            + " is away, and may have moved or deleted this entry: wait for it, or evict it");
         }
     }
 

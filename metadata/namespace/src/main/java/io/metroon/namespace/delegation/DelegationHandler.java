@@ -94,7 +94,7 @@ public final class DelegationHandler implements TreeObserver {
         return command instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recover;
     }
 
-    /** A command that is refused or changes no row ends no lapsed delegation, or a user without the right to change that tree could destroy unsent changes. */
+    /** A command that is refused or changes no row ends no lapsed delegation, or a user without the right to change that tree could destroy unsent changes. The recovery of a file's lease needs that right. */
     private Reply guarded(Command command, @Nullable DelegationRow stamped, Command.Handler<Reply> handler) {
         Set<Long> overridden = new TreeSet<>();
         Digest before = rows.digest();

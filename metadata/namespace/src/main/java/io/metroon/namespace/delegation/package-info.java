@@ -8,8 +8,8 @@
  * renews a recalled lease, so the holder's journal bounds the wait.
  *
  * <p>A lease that has lapsed stops nobody. Reads get the stored rows, and the holder can still add its changes when it is back. The first
- * change by another client that could contradict them revokes the lease. A command that changes nothing there counts as a read.
- * A snapshot below the delegated directory is refused, since it would make the holder's deletes fail.
+ * change by another client that could contradict them revokes the lease. A command that changes nothing there counts as a read, except the recovery of a file's lease.
+ * A snapshot below the delegated directory is refused, since it would make the holder's deletes fail. So is a token, which would follow its renames.
  *
  * <p>Only who needs the tree waits that long. Reads ignore delegations behind directories that are closed to their caller. A holder that sends
  * nothing through three seconds of recalls is silent: sums, quotas and snapshots above it go on with the stored rows, as after its crash.

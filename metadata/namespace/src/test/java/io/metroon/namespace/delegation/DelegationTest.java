@@ -364,15 +364,17 @@ class DelegationTest {
     @Test
     void aLapsedHolder_outlastsANewTokenForItsDirectory_andNoneIsMadeForOneThatItMayHaveMoved() {
         end();
-        tester.must(directory("/a/b/d/sub"));
+        tester.must(directory("/a/b/d/sub"), file("/a/b/d/f"));
         tester.run(new Command.Account(new AccountChange.PutUser("root", true, List.of(), new byte[1])));
         lease = lease(tester.run(by("root", delegate("/a/b/d")))).id();
         List.of(Lease.LIFE_MILLIS, Lease.GRACE_MILLIS).forEach(tester::pass);
         AccountChange token = new AccountChange.CreateToken(new byte[32], path("/a/b/d"), true, 0, "label");
-        AccountChange below = new AccountChange.CreateToken(new byte[32], path("/a/b/d/sub"), true, 0, "label");
 
-        assertThat(tester.refused(by("root", new Command.Account(below))).code())
-                .isEqualTo(ErrorCode.EBUSY);
+        for (String name : List.of("/a/b/d/sub", "/a/b/d/f")) {
+            AccountChange below = new AccountChange.CreateToken(new byte[32], path(name), true, 0, "label");
+            assertThat(tester.refused(by("root", new Command.Account(below))).code())
+                    .isEqualTo(ErrorCode.EBUSY);
+        }
         assertThat(tester.run(by("root", new Command.Account(token)))).isInstanceOf(Reply.Done.class);
 
         assertThat(tester.run(by("root", stamped(lease, 0, 0, file("/a/b/d/late")))))
