@@ -16,7 +16,6 @@ import java.util.Collection;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
@@ -27,9 +26,6 @@ import java.util.function.Predicate;
 /** One page of a bucket's objects or uploads. A position is the last key, so it never expires and works at every node. */
 final class Listing {
     static final int ENTRIES_MAX = 1_000;
-
-    private static final Set<Operation> OF_KEYS =
-            Set.of(Operation.LIST_OBJECTS, Operation.LIST_OBJECTS_2, Operation.LIST_VERSIONS);
 
     private final S3Call call;
     private final S3Request request;
@@ -75,10 +71,10 @@ final class Listing {
     }
 
     /** Whether a listing of keys has failed at a subdirectory, so that the caller may list the directory of its prefix. */
-    static boolean isRefusedBelow(Operation operation, S3Request request, Throwable failure) {
+    static boolean isRefusedBelow(S3Request request, Throwable failure) {
         FilePath refused =
                 failure instanceof ProblemException refusal ? refusal.problem().path() : null;
-        if (refused == null || !OF_KEYS.contains(operation)) {
+        if (refused == null) {
             return false;
         }
         String prefix = S3Request.withoutLeadingSlash(request.parameter("prefix"));

@@ -43,6 +43,9 @@ public final class S3Gate implements Gate, Facade {
     /** Where compose files, load balancers and {@code mc ready} ask MinIO. */
     private static final Pattern HEALTH = Pattern.compile("health/(live|ready|cluster|cluster/read)");
 
+    private static final Set<Operation> KEY_LISTINGS =
+            Set.of(Operation.LIST_OBJECTS, Operation.LIST_OBJECTS_2, Operation.LIST_VERSIONS);
+
     private final S3Config config;
     private final Authenticator authenticator;
     private final RetryingNamespace service;
@@ -165,7 +168,8 @@ public final class S3Gate implements Gate, Facade {
                         : operation.answer(call);
         return (operation == Operation.HEAD_OBJECT ? answer.compose(head -> sums.addTo(head, call)) : answer)
                 .recover(failure -> S3Error.ACCESS_DENIED.isCauseOf(failure)
-                                && !Listing.isRefusedBelow(operation, call.request(), failure)
+                                && !(KEY_LISTINGS.contains(operation)
+                                        && Listing.isRefusedBelow(call.request(), failure))
                         ? new PublicAccess(namespaceOf(http), call, failure).answer(operation, http)
                         : Future.failedFuture(failure));
     }
