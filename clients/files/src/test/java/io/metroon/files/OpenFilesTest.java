@@ -1514,8 +1514,8 @@ class OpenFilesTest {
     void closingAll_tellsOfLostWrites_alsoOfAFileWhoseCloseHasBegun() throws IOException {
         OpenFiles impatient = over(client.within(Duration.ofSeconds(3)));
         OpenFile file = impatient.open(A, CREATE);
+        relay.hold();
         file.write(0, text("lost"));
-        relay.close();
         Thread unused = waiting(file::close, new CompletableFuture<>());
 
         assertThatThrownBy(impatient::close).isInstanceOf(MetroonException.class);
