@@ -149,8 +149,7 @@ class DiskFaultTest {
             int witness = first == 1 ? 2 : 1;
             int heir = 6 - first - witness;
             Replica<Long> replica = cluster.node(first).replica;
-            replica.reconfigure(new MembershipChange.SetRole(witness, Member.Role.WITNESS), SETTLE)
-                    .join();
+            cluster.node(first).requireChange(new MembershipChange.SetRole(witness, Member.Role.WITNESS));
             await().atMost(SETTLE).until(() -> !replica.epoch().mayLead(witness) && leader(cluster, first) != 0);
 
             int stalled = leader(cluster, first);

@@ -1,11 +1,15 @@
 package io.metroon.replica;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.consensus.Hash128;
+import io.metroon.consensus.epoch.AdminOutcome;
+import io.metroon.consensus.epoch.AdminOutcome.Verdict;
 import io.metroon.consensus.epoch.ClusterId;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
+import io.metroon.consensus.epoch.MembershipChange;
 import io.metroon.consensus.epoch.StoreId;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.disk.SerialExecutor;
@@ -25,11 +29,14 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
@@ -41,6 +48,11 @@ import java.util.stream.Stream;
 
 /** Replicas in one process, with real disks and sockets. */
 final class LiveCluster implements AutoCloseable {
+    private static final Duration CHANGE = Duration.ofSeconds(30);
+
+    private static final Set<Verdict> TRY_AGAIN =
+            EnumSet.of(Verdict.CHANGE_PENDING, Verdict.QUORUM_NOT_LIVE, Verdict.NO_LEADER, Verdict.EPOCH_CHANGED);
+
     private final Vertx vertx;
     final EpochConfig epoch;
     final ReplicaSettings settings;
@@ -216,6 +228,26 @@ final class LiveCluster implements AutoCloseable {
                     },
                     CoreFactory.ENGINES);
             network.start().await();
+        }
+
+        /** Asks until the answer is final: a new leader refuses until it has applied its log and heard from enough voters. */
+        AdminOutcome change(MembershipChange change) {
+            return await().atMost(CHANGE)
+                    .until(
+                            () -> replica.reconfigure(change, CHANGE).join(),
+                            outcome -> !TRY_AGAIN.contains(outcome.verdict()));
+        }
+
+        /** On a slow machine the leader may change meanwhile. Then the epoch tells whether the request has to be repeated. */
+        void requireChange(MembershipChange change) {
+            long before = replica.epoch().epoch();
+            Verdict first = change(change).verdict();
+            assertThat(first).isIn(Verdict.DONE, Verdict.OUTCOME_UNKNOWN);
+            if (first == Verdict.OUTCOME_UNKNOWN) {
+                await().atMost(CHANGE)
+                        .until(() -> replica.epoch().epoch() > before
+                                || replica.reconfigure(change, CHANGE).join().verdict() == Verdict.DONE);
+            }
         }
 
         /** Up to which LSN another node reported its log to be durable. */

@@ -16,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -32,34 +31,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ReconfigurationTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private static final Set<Verdict> TRY_AGAIN =
-            EnumSet.of(Verdict.CHANGE_PENDING, Verdict.QUORUM_NOT_LIVE, Verdict.NO_LEADER, Verdict.EPOCH_CHANGED);
-
     @TempDir
     Path root;
 
     private static CompletableFuture<Committed<Long>> propose(LiveCluster.Live node, String command) {
         return node.replica.propose(command.getBytes(StandardCharsets.UTF_8), TIMEOUT);
-    }
-
-    private static AdminOutcome change(LiveCluster.Live node, MembershipChange change) {
-        // A leader refuses changes until it has heard from enough voters.
-        return await().atMost(TIMEOUT)
-                .until(
-                        () -> node.replica.reconfigure(change, TIMEOUT).join(),
-                        outcome -> !TRY_AGAIN.contains(outcome.verdict()));
-    }
-
-    /** On a slow machine the leader may change meanwhile. Then the epoch tells whether the request has to be repeated. */
-    private static void requireChange(LiveCluster.Live node, MembershipChange change) {
-        long before = node.replica.epoch().epoch();
-        Verdict first = change(node, change).verdict();
-        assertThat(first).isIn(Verdict.DONE, Verdict.OUTCOME_UNKNOWN);
-        if (first == Verdict.OUTCOME_UNKNOWN) {
-            await().atMost(TIMEOUT)
-                    .until(() -> node.replica.epoch().epoch() > before
-                            || node.replica.reconfigure(change, TIMEOUT).join().verdict() == Verdict.DONE);
-        }
     }
 
     private static LiveCluster started(Vertx vertx, Path root, int size) throws Exception {
@@ -77,7 +53,7 @@ class ReconfigurationTest {
                 running.add(propose(cluster.node(1 + i % 3), "c" + i));
             }
             Member four = cluster.addNode(4, cluster.node(1).replica.epoch());
-            requireChange(cluster.node(2), new MembershipChange.Add(four));
+            cluster.node(2).requireChange(new MembershipChange.Add(four));
             requireApplied(cluster, running);
             await().atMost(TIMEOUT).until(() -> cluster.node(1).replica.epoch().isVoter(4));
 
@@ -98,7 +74,7 @@ class ReconfigurationTest {
             propose(cluster.node(1), "meanwhile").join();
             EpochConfig before = cluster.node(1).replica.epoch();
             Member again = cluster.addNode(3, before);
-            requireChange(cluster.node(1), new MembershipChange.Replace(3, again));
+            cluster.node(1).requireChange(new MembershipChange.Replace(3, again));
             await().atMost(TIMEOUT).until(() -> cluster.node(2).replica.epoch().isVoter(3));
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(3).machine.commands().contains("meanwhile"));
@@ -142,7 +118,7 @@ class ReconfigurationTest {
     @Test
     void aRemovedNode_isReleased_andTheOthersRememberTheEpochAcrossARestart(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 3)) {
-            requireChange(cluster.node(1), new MembershipChange.Remove(3));
+            cluster.node(1).requireChange(new MembershipChange.Remove(3));
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(3).replica.status().view().membership() == Membership.RELEASED);
             cluster.stop(3);
@@ -176,7 +152,7 @@ class ReconfigurationTest {
             assertThat(survivor.replica.epoch()).isEqualTo(alone);
 
             Member again = cluster.addNode(1, survivor.replica.epoch());
-            requireChange(survivor, new MembershipChange.Add(again));
+            survivor.requireChange(new MembershipChange.Add(again));
             await().atMost(TIMEOUT).until(() -> survivor.replica.epoch().isVoter(1));
             await().atMost(TIMEOUT)
                     .until(() -> cluster.node(1).machine.commands().size() == 302);
@@ -198,8 +174,8 @@ class ReconfigurationTest {
     @Test
     void anInvalidChange_isRefused_andSaysWhy(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 1)) {
-            AdminOutcome unknown = change(cluster.node(1), new MembershipChange.Remove(7));
-            AdminOutcome last = change(cluster.node(1), new MembershipChange.Remove(1));
+            AdminOutcome unknown = cluster.node(1).change(new MembershipChange.Remove(7));
+            AdminOutcome last = cluster.node(1).change(new MembershipChange.Remove(1));
             assertThat(unknown.verdict()).isEqualTo(Verdict.INVALID);
             assertThat(unknown.detail()).contains("node 7 is no member of epoch 1");
             assertThat(last.detail()).contains("no voter would be left");

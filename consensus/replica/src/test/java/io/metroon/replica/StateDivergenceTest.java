@@ -178,8 +178,7 @@ class StateDivergenceTest {
     /** Adds a member, and waits until it makes a majority with the state of node 1. */
     private static void join(LiveCluster cluster, int node) throws IOException {
         Replica<Long> first = cluster.node(1).replica;
-        first.reconfigure(new MembershipChange.Add(cluster.addNode(node, first.epoch())), TIMEOUT)
-                .join();
+        cluster.node(1).requireChange(new MembershipChange.Add(cluster.addNode(node, first.epoch())));
         await().atMost(SETTLE).until(() -> cluster.node(node).machine.commands().size() == 399);
         CompletableFuture<Void> agreed = first.agreement(first.applied());
         propose(cluster.node(1), 400, 400 + StateChecksum.EVERY_SLOTS);
