@@ -109,6 +109,16 @@ public final class ErrorReporter implements IParameterExceptionHandler, IExecuti
         return failure instanceof OutcomeUnknownException ? ExitCode.UNKNOWN : ExitCode.REFUSED;
     }
 
+    /**
+     * What to throw for a failure that ends a command after it has changed something. The failure's own exit code would say that
+     * nothing has changed.
+     *
+     * @param done tells how far the command got
+     */
+    public static OutcomeUnknownException afterChanges(String done, MetroonException failure) {
+        return new OutcomeUnknownException("", done + ": " + failure.getMessage());
+    }
+
     /** One sentence for a failure. */
     public static String sentence(Exception failure) {
         if (failure instanceof RefusedException refused) {

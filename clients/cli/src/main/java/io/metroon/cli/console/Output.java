@@ -39,6 +39,11 @@ public final class Output {
         return terminal.outFailure().isPresent();
     }
 
+    /** Prints a failure after which the command goes on, on standard error. */
+    public void failure(Exception failure) {
+        new ErrorReporter(terminal).say(failure, json);
+    }
+
     /** With {@code --json}, prints a document on one line. */
     public void json(Consumer<ObjectNode> fill) {
         if (json) {

@@ -1,5 +1,6 @@
 package io.metroon.cli.file;
 
+import io.metroon.cli.console.Output;
 import io.metroon.client.Attributes;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -9,52 +10,73 @@ import io.metroon.client.Precondition;
 import io.metroon.client.Stat;
 import io.metroon.client.TreeWalk;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Changes attributes of entries, and of everything below them if asked to, in batches. */
 final class AttributeChange {
     private static final int BATCH = 500;
+    /** What the owner of a directory needs to reach its entries. */
+    private static final int SEARCHABLE = 0500;
 
     private final MetroonClient client;
+    private final Output print;
+    private final Steps steps;
     private final Function<Stat, Attributes> change;
-    private final Consumer<Stat> changed;
     private final List<Operation> batch = new ArrayList<>();
 
     /**
      * A change of one or more entries.
      *
+     * @param print receives each entry after its change, and each refusal
      * @param change the attributes to set for an entry
-     * @param changed receives each entry after its change
      */
-    AttributeChange(MetroonClient client, Function<Stat, Attributes> change, Consumer<Stat> changed) {
+    AttributeChange(MetroonClient client, Output print, Function<Stat, Attributes> change) {
         this.client = client;
+        this.print = print;
+        this.steps = new Steps(print);
         this.change = change;
-        this.changed = changed;
     }
 
-    void apply(List<MetroonPath> paths, boolean recursive) {
-        for (MetroonPath path : paths) {
-            Stat stat = client.blocking().stat(path);
-            add(stat, true);
-            if (recursive && stat.isDirectory()) {
-                below(stat);
-            }
+    /** Returns the exit code. */
+    int apply(List<MetroonPath> paths, boolean recursive) {
+        return steps.run(() -> {
+            paths.forEach(path -> steps.attempt(() -> argument(path, recursive)));
+            flush();
+        });
+    }
+
+    private void argument(MetroonPath path, boolean recursive) {
+        Stat stat = client.blocking().stat(path);
+        add(stat, true);
+        if (recursive && stat.isDirectory()) {
+            below(stat);
         }
-        flush();
     }
 
     /** Skips symlinks, like the Unix commands. */
     private void below(Stat directory) {
-        Iterator<Stat> walk = new TreeWalk(client, directory);
+        if (opens(directory)) {
+            flush();
+        }
+        TreeWalk walk = new TreeWalk(client, directory);
+        walk.onUnlisted((unlisted, refusal) -> steps.refused(refusal));
         while (walk.hasNext()) {
             Stat stat = walk.next();
             if (!stat.isSymlink()) {
                 add(stat, false);
             }
+            if (stat.isDirectory() && !walk.isLoop() && opens(stat)) {
+                walk.skip(); // the walk has asked for its entries before the change
+                steps.attempt(() -> below(stat));
+            }
         }
+    }
+
+    /** Whether the change gives the owner of a directory a right that is needed to reach its entries. */
+    private boolean opens(Stat directory) {
+        Integer mode = change.apply(directory).mode();
+        return mode != null && (mode & ~directory.mode() & SEARCHABLE) != 0;
     }
 
     private void add(Stat stat, boolean follow) {
@@ -66,8 +88,16 @@ final class AttributeChange {
 
     private void flush() {
         if (!batch.isEmpty()) {
-            client.blocking().batch(batch).stream().map(Outcome::entry).forEach(changed);
+            List<Operation> sent = List.copyOf(batch);
             batch.clear();
+            steps.attempt(() -> steps.batch(client, sent).forEach(this::report));
         }
+    }
+
+    private void report(Outcome outcome) {
+        steps.attempt(() -> {
+            Stat changed = outcome.entry();
+            print.json(json -> StatText.fill(json, changed));
+        });
     }
 }

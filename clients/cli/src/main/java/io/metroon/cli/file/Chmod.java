@@ -6,6 +6,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -14,7 +15,7 @@ import picocli.CommandLine.Parameters;
 /** {@code chmod}. */
 @Command(name = "chmod", description = "Change permissions.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Chmod implements Runnable {
+public final class Chmod implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
@@ -39,12 +40,9 @@ public final class Chmod implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
         try (MetroonClient client = cluster.connect()) {
-            new AttributeChange(
-                            client,
-                            stat -> Attributes.NONE.mode(mode.apply(stat)),
-                            stat -> print.json(json -> StatText.fill(json, stat)))
+            return new AttributeChange(client, print, stat -> Attributes.NONE.mode(mode.apply(stat)))
                     .apply(paths, recursive);
         }
     }

@@ -6,6 +6,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Spec;
 /** {@code chown}. */
 @Command(name = "chown", description = "Change owner and group.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Chown implements Runnable {
+public final class Chown implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
@@ -44,11 +45,10 @@ public final class Chown implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
         Attributes change = change();
         try (MetroonClient client = cluster.connect()) {
-            new AttributeChange(client, stat -> change, stat -> print.json(json -> StatText.fill(json, stat)))
-                    .apply(paths, recursive);
+            return new AttributeChange(client, print, stat -> change).apply(paths, recursive);
         }
     }
 

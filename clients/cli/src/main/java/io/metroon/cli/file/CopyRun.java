@@ -22,7 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.function.Consumer;
 
 /**
  * Copies entries and everything below them, the files in batches. A directory that exists is kept, and gets the entries
@@ -37,7 +36,7 @@ final class CopyRun implements AutoCloseable {
     private final MetroonClient client;
     private final boolean replacing;
     private final Progress progress;
-    private final Consumer<RefusedException> refused;
+    private final Steps steps;
     private final ExecutorService threads = Executors.newFixedThreadPool(FILES_AT_ONCE);
     private final boolean batches;
     private final List<Operation.Copy> files = new ArrayList<>();
@@ -50,24 +49,26 @@ final class CopyRun implements AutoCloseable {
      * A run.
      *
      * @param replacing whether to replace existing files
-     * @param refused receives what could not be copied; the others are copied nevertheless. Called by several threads
+     * @param steps receives what could not be copied; the others are copied nevertheless
      */
-    CopyRun(MetroonClient client, boolean replacing, Progress progress, Consumer<RefusedException> refused) {
+    CopyRun(MetroonClient client, boolean replacing, Progress progress, Steps steps) {
         this.client = client;
         this.replacing = replacing;
         this.progress = progress;
-        this.refused = refused;
+        this.steps = steps;
         batches = client.blocking().searches();
     }
 
-    /** Copies an entry; a symlink as a symlink. */
-    void copy(Stat source, MetroonPath to) {
+    /** Copies an entry; a symlink as a symlink. Returns whether all of it was copied. */
+    boolean copy(Stat source, MetroonPath to) {
+        long refusals = steps.refusals();
         if (source.isDirectory()) {
-            directory(source, to);
+            steps.attempt(() -> directory(source, to));
         } else {
             other(source, to);
         }
         settle();
+        return steps.refusals() == refusals;
     }
 
     private void other(Stat source, MetroonPath to) {
@@ -90,7 +91,7 @@ final class CopyRun implements AutoCloseable {
 
     private void directory(Stat source, MetroonPath to) {
         TreeWalk walk = new TreeWalk(client, source);
-        walk.onUnlisted((directory, refusal) -> refused.accept(refusal));
+        walk.onUnlisted((directory, refusal) -> steps.refused(refusal));
         boolean unused = walk.hasNext(); // lists it before the copy exists, which may be in it by way of a link
         Deque<Open> open = new ArrayDeque<>();
         if (!enter(source, to, open)) {
@@ -115,7 +116,9 @@ final class CopyRun implements AutoCloseable {
     }
 
     private boolean enter(Stat source, MetroonPath to, Deque<Open> open) {
-        return orReport(() -> open.push(new Open(source, to, make(source, to))));
+        int depth = open.size();
+        steps.attempt(() -> open.push(new Open(source, to, make(source, to))));
+        return open.size() > depth;
     }
 
     /** Copies a directory without its entries. Returns false if there was one already. */
@@ -128,6 +131,7 @@ final class CopyRun implements AutoCloseable {
             }
             throw exists;
         }
+        steps.changed();
         if (isClosed(source)) {
             client.blocking().setAttributes(to, Attributes.NONE.mode(source.mode() | WRITABLE));
         }
@@ -156,23 +160,31 @@ final class CopyRun implements AutoCloseable {
 
     /** Copies the files that wait, then does what must come after them. */
     private void settle() {
+        try {
+            copyFiles();
+            if (!last.isEmpty()) {
+                List<Outcome> outcomes = steps.batch(client, last);
+                for (int i = 0; i < last.size(); i++) {
+                    Operation operation = last.get(i);
+                    Outcome outcome = outcomes.get(i);
+                    steps.attempt(() -> complete(operation, outcome));
+                }
+            }
+        } finally {
+            // Also after the refusal of a whole batch, which the next source must not repeat.
+            files.clear();
+            last.clear();
+        }
+    }
+
+    private void copyFiles() {
         CompletableFuture<?>[] copies = leftByBatch().stream()
                 .map(file -> CompletableFuture.runAsync(() -> copyAlone(file), threads))
                 .toArray(CompletableFuture<?>[]::new);
-        files.clear();
         try {
             CompletableFuture.allOf(copies).join();
         } catch (CompletionException failed) {
             throw failed.getCause() instanceof RuntimeException cause ? cause : failed;
-        }
-        if (!last.isEmpty()) {
-            List<Outcome> outcomes = client.blocking().batch(last);
-            for (int i = 0; i < last.size(); i++) {
-                Operation operation = last.get(i);
-                Outcome outcome = outcomes.get(i);
-                boolean unused = orReport(() -> complete(operation, outcome));
-            }
-            last.clear();
         }
     }
 
@@ -181,7 +193,7 @@ final class CopyRun implements AutoCloseable {
         if (!batches || files.isEmpty()) {
             return files;
         }
-        List<Outcome> outcomes = client.blocking().batch(List.<Operation>copyOf(files));
+        List<Outcome> outcomes = steps.batch(client, files);
         List<Operation.Copy> left = new ArrayList<>();
         for (int i = 0; i < files.size(); i++) {
             if (outcomes.get(i) instanceof Outcome.Failed failed && failed.cause() instanceof RefusedException) {
@@ -195,7 +207,10 @@ final class CopyRun implements AutoCloseable {
     }
 
     private void copyAlone(Operation.Copy file) {
-        boolean unused = orReport(() -> client.blocking().copy(file.path(), file.to(), replacing));
+        steps.attempt(() -> {
+            client.blocking().copy(file.path(), file.to(), replacing);
+            steps.changed();
+        });
         progress.advance(1);
     }
 
@@ -216,16 +231,7 @@ final class CopyRun implements AutoCloseable {
                     .add(new Operation.Delete(operation.path(), false, Precondition.NONE))
                     .add(operation)
                     .commit();
-        }
-    }
-
-    private boolean orReport(Runnable step) {
-        try {
-            step.run();
-            return true;
-        } catch (RefusedException refusal) {
-            refused.accept(refusal);
-            return false;
+            steps.changed();
         }
     }
 

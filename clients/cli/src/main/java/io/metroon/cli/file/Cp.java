@@ -1,11 +1,8 @@
 package io.metroon.cli.file;
 
 import io.metroon.cli.console.ClusterOptions;
-import io.metroon.cli.console.ErrorReporter;
-import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Progress;
-import io.metroon.cli.console.Terminal;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -14,7 +11,6 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.util.List;
 import java.util.concurrent.Callable;
-import java.util.concurrent.atomic.AtomicBoolean;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,8 +30,6 @@ import picocli.CommandLine.Spec;
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
 public final class Cp implements Callable<Integer> {
-    private final Terminal terminal;
-
     @Mixin
     private ClusterOptions cluster;
 
@@ -56,35 +50,25 @@ public final class Cp implements Callable<Integer> {
     @Parameters(paramLabel = "PATH", arity = "2..*", description = "One or more entries, then the target.")
     private List<MetroonPath> paths;
 
-    Cp(Terminal terminal) {
-        this.terminal = terminal;
-    }
-
     @Override
     public Integer call() {
-        ErrorReporter errors = new ErrorReporter(terminal);
-        AtomicBoolean failed = new AtomicBoolean();
+        Steps steps = new Steps(print);
         try (MetroonClient client = cluster.connect();
                 Progress progress = print.progress("cp", Progress.Unit.ENTRIES);
-                CopyRun run = new CopyRun(client, !keep, progress, refusal -> {
-                    failed.set(true);
-                    errors.say(refusal, print.isJson());
-                })) {
+                CopyRun run = new CopyRun(client, !keep, progress, steps)) {
             Destination destination = Destination.of(spec, client.blocking(), paths);
-            for (MetroonPath path : paths.subList(0, paths.size() - 1)) {
+            return steps.run(paths.subList(0, paths.size() - 1), path -> {
                 Stat source = source(client, path);
                 MetroonPath to = path.isRoot() ? path : destination.of(path);
                 if (to.startsWith(path)) {
                     throw new RefusedException(
                             ErrorCode.EINVAL, 400, path, path + " can't be copied to itself, or into itself");
                 }
-                run.copy(source, to);
-                if (!failed.get()) {
+                if (run.copy(source, to)) {
                     print.json(json -> StatText.fill(json, client.blocking().stat(to)));
                 }
-            }
+            });
         }
-        return failed.get() ? ExitCode.REFUSED : ExitCode.DONE;
     }
 
     private Stat source(MetroonClient client, MetroonPath path) {

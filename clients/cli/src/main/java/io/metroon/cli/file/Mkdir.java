@@ -8,6 +8,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Stat;
 import java.util.List;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -17,7 +18,7 @@ import picocli.CommandLine.Parameters;
 /** {@code mkdir}. */
 @Command(name = "mkdir", description = "Create directories.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Mkdir implements Runnable {
+public final class Mkdir implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
@@ -38,12 +39,14 @@ public final class Mkdir implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
+        Steps steps = new Steps(print);
         try (MetroonClient client = cluster.connect()) {
-            for (MetroonPath path : paths) {
+            return steps.run(paths, path -> {
                 Stat made = client.blocking().execute(operation(path)).stat().orElseThrow();
+                steps.changed();
                 print.json(json -> StatText.fill(json, made));
-            }
+            });
         }
     }
 

@@ -7,6 +7,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.RenameMode;
 import io.metroon.client.Stat;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Spec;
             "Replaces an existing file. If the last PATH is an existing directory, moves entries into it."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Mv implements Runnable {
+public final class Mv implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
@@ -56,15 +57,17 @@ public final class Mv implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
+        Steps steps = new Steps(print);
         try (MetroonClient client = cluster.connect()) {
             Destination destination = existing.exchange
                     ? Destination.inPlace(spec, paths)
                     : Destination.of(spec, client.blocking(), paths);
-            for (MetroonPath source : paths.subList(0, paths.size() - 1)) {
+            return steps.run(paths.subList(0, paths.size() - 1), source -> {
                 Stat moved = client.blocking().rename(source, destination.of(source), existing.mode());
+                steps.changed();
                 print.json(json -> StatText.fill(json, moved));
-            }
+            });
         }
     }
 }

@@ -2,6 +2,7 @@ package io.metroon.cli.file;
 
 import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
+import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.Progress;
@@ -10,8 +11,6 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
-import io.metroon.client.Outcome;
-import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
@@ -100,7 +99,7 @@ public final class Put implements Callable<Integer> {
     }
 
     private Stat inPlace(BlockingMetroonClient client, MetroonPath target, InputStream in) throws IOException {
-        createIfMissing(client, target);
+        boolean created = createIfMissing(client, target);
         long done = 0;
         try {
             Stat written;
@@ -112,20 +111,18 @@ public final class Put implements Callable<Integer> {
             } while (step.length > 0);
             return written;
         } catch (RefusedException | UnavailableException failed) {
-            if (done == 0) {
+            // A refusal of the first step is final, whether or not it leaves an empty file.
+            if (done == 0 && (!created || failed instanceof RefusedException)) {
                 throw failed;
             }
-            // Their exit codes would say that nothing has changed.
-            throw new OutcomeUnknownException(
-                    "", "only the first " + done + " bytes were written: " + failed.getMessage());
+            throw ErrorReporter.afterChanges("only the first " + done + " bytes were written", failed);
         }
     }
 
-    /** Creates an empty file unless the name exists, which may be a symlink. */
-    static void createIfMissing(BlockingMetroonClient client, MetroonPath path) {
-        if (!client.exists(path)) {
-            Outcome.Done unused = client.execute(Operation.Create.file(path).orExisting());
-        }
+    /** Creates an empty file unless the name exists, which may be a symlink. Returns whether it did. */
+    static boolean createIfMissing(BlockingMetroonClient client, MetroonPath path) {
+        return !client.exists(path)
+                && client.execute(Operation.Create.file(path).orExisting()).created();
     }
 
     private boolean isStandardInput() {

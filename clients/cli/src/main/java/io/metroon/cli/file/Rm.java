@@ -11,6 +11,7 @@ import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -19,7 +20,7 @@ import picocli.CommandLine.Parameters;
 /** {@code rm}. */
 @Command(name = "rm", description = "Remove files, symbolic links and empty directories.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Rm implements Runnable {
+public final class Rm implements Callable<Integer> {
     private static final int BATCH = 500;
 
     @Mixin
@@ -43,17 +44,16 @@ public final class Rm implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
+        Steps steps = new Steps(print);
         try (MetroonClient client = cluster.connect()) {
-            for (MetroonPath path : paths) {
-                remove(client, path);
-            }
+            return steps.run(paths, path -> remove(client, steps, path));
         }
     }
 
-    private void remove(MetroonClient client, MetroonPath path) {
+    private void remove(MetroonClient client, Steps steps, MetroonPath path) {
         try {
-            removeAll(client, path);
+            removeAll(client, steps, path);
             print.json(json -> StatText.put(json, "path", StatText.bytes(path)));
         } catch (RefusedException refused) {
             if (!force || !refused.is(ErrorCode.ENOENT)) {
@@ -63,19 +63,20 @@ public final class Rm implements Runnable {
     }
 
     /** The cluster checks the permissions of a limited number of entries at once. In a larger directory, its parts go first. */
-    private void removeAll(MetroonClient client, MetroonPath path) {
+    private void removeAll(MetroonClient client, Steps steps, MetroonPath path) {
         try {
             client.blocking().delete(path, recursive);
         } catch (RefusedException refused) {
             if (!recursive || !refused.is(ErrorCode.E2BIG)) {
                 throw refused;
             }
-            removeParts(client, path);
+            removeParts(client, steps, path);
             client.blocking().delete(path, true);
         }
+        steps.changed();
     }
 
-    private void removeParts(MetroonClient client, MetroonPath directory) {
+    private void removeParts(MetroonClient client, Steps steps, MetroonPath directory) {
         List<MetroonPath> directories = new ArrayList<>();
         List<Operation> others = new ArrayList<>();
         // The whole listing shows the directory as it was at its first page.
@@ -86,14 +87,14 @@ public final class Rm implements Runnable {
             }
             others.add(new Operation.Delete(entry.stat().path(), false, Precondition.NONE));
             if (others.size() == BATCH) {
-                client.blocking().batch(others).forEach(outcome -> unlessGone(outcome::done));
+                steps.batch(client, others).forEach(outcome -> unlessGone(outcome::done));
                 others.clear();
             }
         });
         if (!others.isEmpty()) {
-            client.blocking().batch(others).forEach(outcome -> unlessGone(outcome::done));
+            steps.batch(client, others).forEach(outcome -> unlessGone(outcome::done));
         }
-        directories.forEach(each -> unlessGone(() -> removeAll(client, each)));
+        directories.forEach(each -> unlessGone(() -> removeAll(client, steps, each)));
     }
 
     /** Another client may delete or move a part meanwhile. */

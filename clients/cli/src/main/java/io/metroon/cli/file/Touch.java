@@ -12,6 +12,7 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -20,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /** {@code touch}. */
 @Command(name = "touch", description = "Create empty files, and set the times of existing entries to now.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Touch implements Runnable {
+public final class Touch implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
@@ -34,12 +35,14 @@ public final class Touch implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
+        Steps steps = new Steps(print);
         try (MetroonClient client = cluster.connect()) {
-            for (MetroonPath path : paths) {
+            return steps.run(paths, path -> {
                 Stat touched = touch(client.blocking(), path);
+                steps.changed();
                 print.json(json -> StatText.fill(json, touched));
-            }
+            });
         }
     }
 

@@ -13,6 +13,7 @@ import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import java.util.List;
+import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,7 +24,7 @@ import picocli.CommandLine.Parameters;
         name = "truncate",
         description = "Cut files, or extend them with a hole, which reads as zeros and takes no space.")
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
-public final class Truncate implements Runnable {
+public final class Truncate implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster;
 
@@ -45,17 +46,18 @@ public final class Truncate implements Runnable {
     private List<MetroonPath> paths;
 
     @Override
-    public void run() {
+    public Integer call() {
+        Steps steps = new Steps(print);
         try (MetroonClient client = cluster.connect()) {
-            for (MetroonPath path : paths) {
-                if (!noCreate) {
-                    Put.createIfMissing(client.blocking(), path);
+            return steps.run(paths, path -> {
+                if (!noCreate && Put.createIfMissing(client.blocking(), path)) {
+                    steps.changed();
                 }
                 boolean hadContent = !client.blocking().stat(path).contentAbsent();
                 Operation resize =
                         new Operation.SetAttributes(path, true, Attributes.NONE.size(size), Precondition.NONE);
                 // As a batch, for the reason that Touch gives.
-                Stat resized = client.blocking().batch(List.of(resize)).get(0).entry();
+                Stat resized = steps.batch(client, List.of(resize)).get(0).entry();
                 if (hadContent && resized.contentAbsent()) {
                     // An older cluster has taken the empty file for one whose content is stored elsewhere.
                     client.blocking()
@@ -65,7 +67,7 @@ public final class Truncate implements Runnable {
                             ErrorCode.EINVAL, 400, path, "holes need feature level 11: upgrade all nodes");
                 }
                 print.json(json -> StatText.fill(json, resized));
-            }
+            });
         }
     }
 }

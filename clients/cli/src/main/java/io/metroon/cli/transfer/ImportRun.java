@@ -16,6 +16,7 @@ import io.metroon.client.PosixAcl;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
+import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
@@ -63,6 +64,7 @@ public final class ImportRun {
     private @Nullable Boolean posix;
     private MetroonPath root = MetroonPath.ROOT;
     private boolean resumed;
+    private boolean changed;
 
     /**
      * Where the first name of a file went.
@@ -108,7 +110,16 @@ public final class ImportRun {
         if (top.type() != EntryType.DIRECTORY) {
             throw new IOException(source + ": not a directory");
         }
+        try {
+            copy(top, target);
+        } catch (UnavailableException unavailable) {
+            throw changed ? ErrorReporter.afterChanges("only a part was imported", unavailable) : unavailable;
+        }
+    }
+
+    private void copy(LocalEntry top, MetroonPath target) throws IOException {
         Stat claimed = claim(target);
+        changed = true;
         Importer importer = Importer.of(client.blocking(), claimed, tally, owners);
         Attributes attributes = importer.attributes(top);
         root = target;
@@ -135,6 +146,7 @@ public final class ImportRun {
         Operation.Create create =
                 Operation.Create.directory(target).withParents().orExisting();
         boolean created = client.blocking().execute(create.with(marked)).created();
+        changed = created;
         Stat found = client.blocking().stat(target);
         resumed = !created && found.xattrs().containsKey(MARKER);
         if (!created && !resumed && !isEmpty(target)) {

@@ -21,6 +21,7 @@ public final class LoopbackCluster implements AutoCloseable {
     private final List<LoopbackNode> nodes = new ArrayList<>();
     private final Queue<String> streams = new ConcurrentLinkedQueue<>();
     private int effects;
+    private int effectsMax = Integer.MAX_VALUE;
 
     /** A reply, which is repeated for requests with the same key. */
     record Reply(int status, ObjectNode document, boolean replayed) {}
@@ -69,6 +70,15 @@ public final class LoopbackCluster implements AutoCloseable {
     /** The number of changes that were executed or refused, without repeated replies. */
     public synchronized int effects() {
         return effects;
+    }
+
+    /** Lets all nodes answer 503 once so many more changes were executed or refused. */
+    public synchronized void becomeUnavailableAfter(int changes) {
+        effectsMax = effects + changes;
+    }
+
+    synchronized boolean isUnavailable() {
+        return effects >= effectsMax;
     }
 
     /** The idempotency keys of all requests that were executed, in order. */

@@ -144,7 +144,9 @@ public final class LoopbackNode {
             return;
         }
         boolean upload = exchange.getRequestMethod().equals("PUT") && target.startsWith("/v1/content");
-        Fault fault = (upload && !uploadFaults.isEmpty() ? uploadFaults : faults).poll();
+        Fault fault = cluster.isUnavailable()
+                ? Fault.UNAVAILABLE
+                : (upload && !uploadFaults.isEmpty() ? uploadFaults : faults).poll();
         Problem refusal = fault == null ? refusals.poll() : null;
         if (refusal != null) {
             problem(exchange, refusal.status, refusal.code);
