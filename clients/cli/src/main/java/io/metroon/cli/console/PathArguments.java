@@ -4,6 +4,9 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.RefusedException;
 import java.nio.file.Path;
+import java.util.List;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.PositionalParamSpec;
 import picocli.CommandLine.TypeConversionException;
 
 /** Converts command-line arguments to paths without losing bytes. */
@@ -28,6 +31,13 @@ public final class PathArguments {
             encoded.append('/').append(bytes(segment).encoded());
         }
         return encoded.toString();
+    }
+
+    /** Whether the last argument of a command, apart from options, ends with a slash. Its path doesn't tell. */
+    public static boolean lastEndsWithSlash(CommandSpec command) {
+        List<PositionalParamSpec> parameters = command.positionalParameters();
+        List<String> typed = parameters.get(parameters.size() - 1).originalStringValues();
+        return typed.get(typed.size() - 1).endsWith("/");
     }
 
     /** The bytes of an argument. */

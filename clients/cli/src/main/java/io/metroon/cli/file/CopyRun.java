@@ -15,6 +15,7 @@ import io.metroon.client.TreeWalk;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -41,6 +42,8 @@ final class CopyRun implements AutoCloseable {
     private final boolean batches;
     private final List<Operation.Copy> files = new ArrayList<>();
     private final List<Operation> last = new ArrayList<>();
+    /** The sources of the symlinks in {@link #last}, by the path of the copy. */
+    private final Map<MetroonPath, MetroonPath> symlinks = new HashMap<>();
 
     /** A directory whose entries are being copied. */
     private record Open(Stat source, MetroonPath copy, boolean isNew) {}
@@ -76,6 +79,7 @@ final class CopyRun implements AutoCloseable {
             Octets target = Objects.requireNonNull(source.target());
             Attributes times = Attributes.NONE.atime(source.atime()).mtime(source.mtime());
             last.add(Operation.Create.symlink(to, target).with(times));
+            symlinks.put(to, source.path());
         } else if (source.type().isSpecial()) {
             Attributes all =
                     Attributes.NONE.mode(source.mode()).atime(source.atime()).mtime(source.mtime());
@@ -174,6 +178,7 @@ final class CopyRun implements AutoCloseable {
             // Also after the refusal of a whole batch, which the next source must not repeat.
             files.clear();
             last.clear();
+            symlinks.clear();
         }
     }
 
@@ -225,6 +230,10 @@ final class CopyRun implements AutoCloseable {
             Stat there = client.blocking().stat(operation.path(), false);
             if (there.isDirectory()) {
                 throw refusal;
+            }
+            MetroonPath symlink = symlinks.get(operation.path());
+            if (symlink != null) {
+                Destination.requireNotItsTarget(client.blocking(), symlink, operation.path());
             }
             client.blocking()
                     .transaction()

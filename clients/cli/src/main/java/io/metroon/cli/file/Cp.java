@@ -25,7 +25,8 @@ import picocli.CommandLine.Spec;
             "Copy files and directories within the namespace.",
             "The cluster copies them itself: no content passes through this machine. Keeps permissions, times and"
                     + " extended attributes. Each hard link becomes a file of its own.",
-            "Replaces existing files and symbolic links. If the last PATH is an existing directory, copies into it.",
+            "Replaces existing files. A regular file doesn't replace a symbolic link or a special file.",
+            "If the last PATH is an existing directory, copies into it.",
             "From and to this machine: put and get, or import and export for directories."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields
@@ -59,12 +60,13 @@ public final class Cp implements Callable<Integer> {
             Destination destination = Destination.of(spec, client.blocking(), paths);
             return steps.run(paths.subList(0, paths.size() - 1), path -> {
                 Stat source = source(client, path);
-                MetroonPath to = path.isRoot() ? path : destination.of(path);
+                MetroonPath to = destination.of(source);
                 if (to.startsWith(path)) {
                     throw new RefusedException(
                             ErrorCode.EINVAL, 400, path, path + " can't be copied to itself, or into itself");
                 }
                 if (run.copy(source, to)) {
+                    destination.arrived(source, to);
                     print.json(json -> StatText.fill(json, client.blocking().stat(to)));
                 }
             });

@@ -63,8 +63,14 @@ public final class Mv implements Callable<Integer> {
             Destination destination = existing.exchange
                     ? Destination.inPlace(spec, paths)
                     : Destination.of(spec, client.blocking(), paths);
-            return steps.run(paths.subList(0, paths.size() - 1), source -> {
-                Stat moved = client.blocking().rename(source, destination.of(source), existing.mode());
+            return steps.run(paths.subList(0, paths.size() - 1), path -> {
+                Stat source = client.blocking().stat(path, false);
+                MetroonPath to = destination.of(source);
+                if (source.isSymlink() && existing.mode() == RenameMode.REPLACE) {
+                    Destination.requireNotItsTarget(client.blocking(), path, to);
+                }
+                Stat moved = client.blocking().rename(path, to, existing.mode());
+                destination.arrived(source, to);
                 steps.changed();
                 print.json(json -> StatText.fill(json, moved));
             });

@@ -5,6 +5,7 @@ import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.Output;
+import io.metroon.cli.console.PathArguments;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.console.Terminal;
 import io.metroon.client.BlockingMetroonClient;
@@ -130,6 +131,9 @@ public final class Put implements Callable<Integer> {
     }
 
     private MetroonPath target(BlockingMetroonClient client) {
+        if (PathArguments.lastEndsWithSlash(spec) && !Destination.isDirectory(client, path)) {
+            throw Destination.notADirectory(path);
+        }
         try {
             boolean inside = !isStandardInput() && client.stat(path).isDirectory();
             return inside ? path.resolve(LocalPaths.name(file)) : path;
