@@ -269,6 +269,10 @@ final class ClientOperations {
         return download(path, new Download(Download.to(out, executor)));
     }
 
+    Pending<Long> getContent(Stat file, OutputStream out) {
+        return download(file.path(), new Download(Download.to(out, executor), file.contentEtag()));
+    }
+
     Pending<Long> getVersion(MetroonPath path, long id, OutputStream out) {
         return download(path, OperationHttp.content(path) + "?version=" + id, new Download(Download.to(out, executor)));
     }

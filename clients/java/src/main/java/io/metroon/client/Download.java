@@ -20,6 +20,9 @@ final class Download implements Transport.ByteSink {
     private final Target target;
     private final long from;
     private final long length;
+    /** The entity tag that the content must have; empty for any. */
+    private final String etag;
+
     private volatile long bytes;
     private volatile HttpReply first = new HttpReply(0, -1, "", -1, false, false, HttpCall.NO_BODY);
     private volatile long unwanted;
@@ -39,6 +42,11 @@ final class Download implements Transport.ByteSink {
         this(target, 0, TO_THE_END);
     }
 
+    /** A download of everything, if the content has this entity tag. */
+    Download(Target target, String etag) {
+        this(target, 0, TO_THE_END, etag);
+    }
+
     /**
      * A download of a part.
      *
@@ -46,12 +54,17 @@ final class Download implements Transport.ByteSink {
      * @param length its length, or {@link #TO_THE_END}
      */
     Download(Target target, long from, long length) {
+        this(target, from, length, "");
+    }
+
+    private Download(Target target, long from, long length, String etag) {
         if (from < 0 || length < 0) {
             throw RefusedException.invalid("a part begins at byte 0 or later and has 0 or more bytes");
         }
         this.target = target;
         this.from = from;
         this.length = length;
+        this.etag = etag;
     }
 
     /**
@@ -91,11 +104,16 @@ final class Download implements Transport.ByteSink {
 
     /** The request for the missing bytes: after a part of them, a range of the same version of the content. */
     HttpCall rest(HttpCall whole) {
-        if (bytes == 0 && from == 0 && length == TO_THE_END) {
+        boolean all = bytes == 0 && from == 0 && length == TO_THE_END;
+        if (all && etag.isEmpty()) {
             return whole;
         }
         Map<String, String> headers = new HashMap<>(whole.headers());
-        headers.put("Range", range());
+        if (all) {
+            headers.put("If-Match", etag);
+        } else {
+            headers.put("Range", range());
+        }
         if (bytes > 0) {
             headers.put("If-Match", first.etag());
             // A node that lags would not know this version yet.

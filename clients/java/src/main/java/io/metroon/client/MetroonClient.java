@@ -303,6 +303,14 @@ public final class MetroonClient implements AutoCloseable {
         return getContent(MetroonPath.of(path), out);
     }
 
+    /**
+     * Writes the content that a file had when {@code file} was read. Refused with {@code ECONDITION} if its path leads to other content
+     * now. Otherwise as {@link #getContent(MetroonPath, OutputStream)}.
+     */
+    public CompletableFuture<Long> getContent(Stat file, OutputStream out) {
+        return operations.getContent(file, out).on(executor);
+    }
+
     /** Reads the content of a file into memory. Otherwise as {@link #getContent(MetroonPath, OutputStream)}. */
     public CompletableFuture<byte[]> getContent(MetroonPath path) {
         return operations.getContent(path, 0, Download.TO_THE_END).on(executor);

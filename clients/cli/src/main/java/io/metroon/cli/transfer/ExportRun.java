@@ -12,6 +12,7 @@ import io.metroon.client.Octets;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.TreeWalk;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
@@ -273,8 +274,9 @@ final class ExportRun implements AutoCloseable {
             return;
         }
         places.acquireUninterruptibly();
-        CompletableFuture<Void> unused = client.getContent(stat.path())
-                .thenAccept(content -> received(stat, path, content))
+        ByteArrayOutputStream content = new ByteArrayOutputStream((int) stat.size());
+        CompletableFuture<Void> unused = client.getContent(stat, content)
+                .thenAccept(bytes -> received(stat, path, content.toByteArray()))
                 .exceptionally(failure -> failed(stat.path(), failure))
                 .thenRun(places::release);
     }
@@ -293,7 +295,7 @@ final class ExportRun implements AutoCloseable {
     private void fetchStream(Stat stat, Path path) throws IOException {
         OutputStream out = writer.file(path);
         places.acquireUninterruptibly();
-        CompletableFuture<Void> unused = client.getContent(stat.path(), out)
+        CompletableFuture<Void> unused = client.getContent(stat, out)
                 .whenComplete((bytes, failure) -> close(out))
                 .thenAccept(bytes -> received(stat, path, bytes))
                 .exceptionally(failure -> failed(stat.path(), failure))

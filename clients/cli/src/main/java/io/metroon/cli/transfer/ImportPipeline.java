@@ -1,9 +1,9 @@
 package io.metroon.cli.transfer;
 
+import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.Attributes;
-import io.metroon.client.ContentSource;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
@@ -197,8 +197,8 @@ final class ImportPipeline {
             Function<Operation, CompletableFuture<?>> setAttributes) {
         takePlace();
         first.get()
-                .thenCompose(parent -> client.putContent(
-                        file.path(), ContentSource.of(file.local().path())))
+                .thenCompose(
+                        parent -> client.putContent(file.path(), file.local().content()))
                 .thenCompose(put -> setAttributes.apply(
                         new Operation.SetAttributes(file.path(), false, file.attributes(), Precondition.NONE)))
                 .whenComplete((done, failure) -> {
@@ -218,7 +218,7 @@ final class ImportPipeline {
         } else if (cause instanceof RefusedException refused) {
             tally.fail(path + ": " + refused.getMessage() + " (" + refused.code() + ")");
         } else if (cause instanceof UncheckedIOException unreadable) {
-            tally.fail(String.valueOf(unreadable.getMessage()));
+            tally.fail(ErrorReporter.sentence(unreadable));
         } else if (cause != null) {
             fatal.set(cause instanceof RuntimeException known ? known : new UnavailableException(cause.toString()));
         }

@@ -48,7 +48,7 @@ public final class ImportRun {
     private static final int SET_GROUP = 02000;
     private static final int WAITING_MAX = 10_000;
     /** Larger files are streamed, each in a request of its own. */
-    private static final long BATCHED_BYTES_MAX = 64 << 10;
+    private static final int BATCHED_BYTES_MAX = 64 << 10;
 
     private static final int DEFAULT_BATCHES = 4;
 
@@ -306,7 +306,7 @@ public final class ImportRun {
         boolean kept = local.size() <= contentBytesMax;
         boolean inline = kept && local.size() <= BATCHED_BYTES_MAX;
         boolean same = there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
-        byte[] content = inline && !same ? Files.readAllBytes(local.path()) : new byte[0];
+        byte[] content = inline && !same ? local.content().bytes(BATCHED_BYTES_MAX) : new byte[0];
         boolean holes = kept && !inline && !same && SparseImport.hasHoles(local) && isPosix();
         long holeBytes = same && there != null ? there.holeBytes() : 0;
         tally.add(Count.BYTES, kept && !holes ? local.size() - holeBytes : 0);

@@ -1,5 +1,6 @@
 package io.metroon.cli.transfer;
 
+import io.metroon.cli.console.LocalContent;
 import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
 import java.io.IOException;
@@ -20,9 +21,19 @@ import java.util.Objects;
  * @param links number of names (hard links)
  * @param id the same for all names of a file
  * @param device as in the namespace
+ * @param content of a regular file
  */
-record LocalEntry(Path path, EntryType type, Attributes attributes, long size, int links, Id id, long device) {
-    private static final String WANTED = "unix:mode,dev,ino,rdev,nlink,uid,gid,size,lastModifiedTime,lastAccessTime";
+record LocalEntry(
+        Path path,
+        EntryType type,
+        Attributes attributes,
+        long size,
+        int links,
+        Id id,
+        long device,
+        LocalContent content) {
+    private static final String WANTED =
+            "unix:mode,dev,ino,rdev,nlink,uid,gid,size,lastModifiedTime,lastAccessTime,fileKey";
 
     /** The file type bits of {@code st_mode}, POSIX {@code sys/stat.h}. */
     private static final Map<EntryType, Integer> TYPE_BITS = Map.of(
@@ -45,20 +56,23 @@ record LocalEntry(Path path, EntryType type, Attributes attributes, long size, i
     static LocalEntry read(Path path, OwnerNames owners, LinkOption... follow) throws IOException {
         Map<String, Object> stat = Files.readAttributes(path, WANTED, follow);
         int mode = value(stat, "mode", Integer.class);
+        long size = value(stat, "size", Long.class);
+        FileTime mtime = value(stat, "lastModifiedTime", FileTime.class);
         Attributes attributes = Attributes.NONE
                 .mode(mode & 07777)
                 .owner(owners.user(value(stat, "uid", Integer.class), path))
                 .group(owners.group(value(stat, "gid", Integer.class), path))
                 .atime(value(stat, "lastAccessTime", FileTime.class).toInstant())
-                .mtime(value(stat, "lastModifiedTime", FileTime.class).toInstant());
+                .mtime(mtime.toInstant());
         return new LocalEntry(
                 path,
                 type(mode),
                 attributes,
-                value(stat, "size", Long.class),
+                size,
                 value(stat, "nlink", Integer.class),
                 new Id(value(stat, "dev", Long.class), value(stat, "ino", Long.class)),
-                deviceOfLinux(value(stat, "rdev", Long.class)));
+                deviceOfLinux(value(stat, "rdev", Long.class)),
+                new LocalContent(path, false, stat.get("fileKey"), size, mtime));
     }
 
     private static <T> T value(Map<String, Object> stat, String name, Class<T> type) {

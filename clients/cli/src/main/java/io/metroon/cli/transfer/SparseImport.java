@@ -39,8 +39,8 @@ final class SparseImport implements AutoCloseable {
         Outcome.Done unused = client.blocking().execute(ImportPipeline.directory(path.parent()));
         long written = 0;
         ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
-        try (LibC.Holes holes = LibC.holes(local.path());
-                FileChannel from = FileChannel.open(local.path());
+        try (FileChannel from = local.content().channel();
+                LibC.Holes holes = LibC.holes(local.path());
                 OpenFile to = files.open(
                         path, OpenOptions.WRITE.create(Attributes.NONE).exclusive())) {
             Stat unusedSize = to.truncate(local.size());
@@ -56,6 +56,7 @@ final class SparseImport implements AutoCloseable {
                 }
             }
         }
+        local.content().requireUnchanged();
         client.blocking().setAttributes(path, attributes);
         return written;
     }

@@ -1,0 +1,176 @@
+package io.metroon.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.metroon.cli.console.ExitCode;
+import io.metroon.client.BlockingMetroonClient;
+import io.metroon.embedded.InMemoryNode;
+import io.metroon.testing.Relay;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Transfers whose source or target changes while they run. */
+@Tag("full")
+@Tag("cli")
+class TransferChangesTest {
+    @TempDir
+    private Path home;
+
+    private final InMemoryNode node = InMemoryNode.start();
+    private final BlockingMetroonClient fs = node.client().blocking();
+    private CommandLineTester metroon;
+    private Path source;
+    private Path target;
+
+    private interface Change {
+        void make() throws IOException;
+    }
+
+    @BeforeEach
+    void start() throws IOException {
+        metroon = new CommandLineTester(home);
+        source = Files.createDirectory(home.resolve("source"));
+        target = home.resolve("target");
+    }
+
+    @AfterEach
+    void stop() {
+        metroon.close();
+        node.close();
+    }
+
+    private int run(String url, Object... args) {
+        return metroon.runWith(
+                Map.of("METROON_ENDPOINTS", url),
+                Stream.of(args).map(String::valueOf).toArray(String[]::new));
+    }
+
+    private void done(Object... args) {
+        assertThat(run(node.url(), args)).as(metroon.out() + metroon.err()).isZero();
+    }
+
+    /** Runs a command that must fail, and makes a change while its first request with this text is held. */
+    private void failsAfter(Change change, String held, Object... args) throws Exception {
+        try (Relay relay = new Relay(node.url())) {
+            relay.holdWith(held);
+            FutureTask<Integer> command = new FutureTask<>(() -> run(relay.url(), args));
+            new Thread(command).start();
+            await().atMost(Duration.ofMinutes(1)).until(relay::holds);
+            change.make();
+            relay.release();
+            assertThat(command.get(1, TimeUnit.MINUTES))
+                    .as(metroon.out() + metroon.err())
+                    .isEqualTo(ExitCode.REFUSED);
+        }
+    }
+
+    private Path oldFile(String name, int bytes) throws IOException {
+        return Files.setLastModifiedTime(Files.write(source.resolve(name), new byte[bytes]), FileTime.fromMillis(0));
+    }
+
+    private static void writeBothEnds(Path file) throws IOException {
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.write(1);
+            open.seek(open.length() - 1);
+            open.write(1);
+        }
+    }
+
+    @Test
+    void import_failsForAFileThatIsWrittenMeanwhile_andTheNextRunBringsIt() throws Exception {
+        oldFile("small", 1);
+        Path file = oldFile("medium", 100_000);
+
+        failsAfter(() -> writeBothEnds(file), "small", "import", source, "/in");
+
+        assertThat(metroon.out()).contains("failed: " + file + ": changed");
+        assertThat(fs.exists("/in/medium")).isFalse();
+        done("import", source, "/in");
+        assertThat(fs.getContent("/in/medium")).isEqualTo(Files.readAllBytes(file));
+    }
+
+    @Test
+    void import_failsForAFileWithHolesThatIsWrittenMeanwhile() throws Exception {
+        Path file = oldFile("sparse", 10);
+        try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
+            open.setLength(8 << 20);
+        }
+        Files.setLastModifiedTime(file, FileTime.fromMillis(0));
+
+        failsAfter(() -> writeBothEnds(file), "sparse", "import", source, "/in");
+
+        done("import", source, "/in");
+        assertThat(fs.getContent("/in/sparse", 0, 1)).containsExactly(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void import_storesNoOtherFileThatTakesTheName(boolean bySymlink) throws Exception {
+        oldFile("small", 1);
+        Path other = Files.move(oldFile("other", 100_000), home.resolve("other"));
+        Path file = oldFile("medium", 100_000);
+        Change replace = () -> {
+            Files.delete(file);
+            Path unused = bySymlink ? Files.createSymbolicLink(file, other) : Files.move(other, file);
+        };
+
+        failsAfter(replace, "small", "import", source, "/in");
+
+        assertThat(fs.exists("/in/medium")).isFalse();
+    }
+
+    @Test
+    void put_storesNoFileThatIsWrittenMeanwhile() throws Exception {
+        Path file = oldFile("large", 24 << 20); // more than the sockets buffer
+        fs.putContent("/f", "before");
+
+        failsAfter(() -> writeBothEnds(file), "/v1/content", "put", file, "/f");
+
+        assertThat(fs.readString("/f")).isEqualTo("before");
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100_000})
+    void export_fetchesNoOtherFileThanItHasListed(int bytes) throws Exception {
+        fs.createDirectory("/d");
+        fs.putContent("/d/f", new byte[bytes]);
+        fs.putContent("/other", "other");
+        Change replace = () -> {
+            fs.delete("/d/f");
+            fs.createSymlink("/d/f", "/other");
+        };
+
+        failsAfter(replace, "/v1/content", "export", "/d", target);
+
+        assertThat(metroon.out()).contains("/d/f", "(ECONDITION)");
+        assertThat(target.resolve("f").toFile().length()).isZero();
+    }
+
+    @Test
+    void exportOfASnapshot_fetchesItsContent() {
+        fs.createDirectory("/d");
+        fs.putContent("/d/f", "then");
+        done("snapshot", "create", "/d", "s");
+        fs.putContent("/d/f", "now");
+
+        done("export", "/d/.snapshot/s", target);
+
+        assertThat(target.resolve("f")).hasContent("then");
+    }
+}
