@@ -12,6 +12,7 @@ import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
@@ -172,5 +173,36 @@ class TransferChangesTest {
         done("export", "/d/.snapshot/s", target);
 
         assertThat(target.resolve("f")).hasContent("then");
+    }
+
+    /** On a disk that ignores case, another entry of the same export takes the name in this way. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void export_replacesNothingThatHasTakenANameDuringTheRun(boolean continued) throws Exception {
+        fs.createDirectory("/d");
+        fs.putContent("/d/a", "file");
+        if (continued) {
+            Files.createDirectory(
+                    target, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+            Files.createFile(target.resolve("earlier"));
+            Files.createFile(home.resolve("target.unfinished"));
+        }
+
+        failsAfter(() -> Files.createDirectories(target.resolve("a/kept")), "/v1/content", "export", "/d", target);
+
+        assertThat(metroon.out()).contains(target.resolve("a") + ": already exists");
+        assertThat(target.resolve("a/kept")).isDirectory();
+    }
+
+    @Test
+    void export_writesNothingBelowADirectoryWhoseNameIsTaken() throws Exception {
+        fs.createDirectories("/d/first");
+        fs.createDirectories("/d/second/below");
+        Change take = () -> Files.createSymbolicLink(target.resolve("second"), source);
+
+        failsAfter(take, "/d/first", "export", "/d", target);
+
+        assertThat(target.resolve("second")).isSymbolicLink();
+        assertThat(source).isEmptyDirectory();
     }
 }

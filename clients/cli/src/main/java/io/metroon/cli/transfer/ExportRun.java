@@ -5,6 +5,7 @@ import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.LocalTrees;
 import io.metroon.cli.console.Progress;
 import io.metroon.cli.transfer.TransferStats.Count;
+import io.metroon.client.EntryType;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -20,6 +21,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -71,12 +73,13 @@ final class ExportRun implements AutoCloseable {
     /** A further name of a file. */
     private record Link(Stat stat, Path first, Path path) {}
 
-    /** A directory that is being exported, and the names in it, to find what an earlier run left over. */
-    private record Open(Stat stat, Path path, Set<Octets> names) {
-        Open(Stat stat, Path path) {
-            this(stat, path, new HashSet<>());
-        }
-    }
+    /**
+     * A directory that is being exported.
+     *
+     * @param earlier the names that an earlier run has left in it, without those that this run has met. Only these are kept or
+     *     replaced: on a disk that ignores case, a path also leads to an entry of another name
+     */
+    private record Open(Stat stat, Path path, Set<Octets> earlier) {}
 
     /** A directory below which everything was requested. Its attributes are set last. */
     private record Ended(Stat stat, Path path) {}
@@ -100,7 +103,7 @@ final class ExportRun implements AutoCloseable {
     void run(Stat source) throws IOException {
         Deque<Open> open = new ArrayDeque<>();
         List<Ended> ended = new ArrayList<>();
-        open.push(new Open(source, target.path()));
+        open.push(new Open(source, target.path(), target.isContinued() ? names(target.path()) : new HashSet<>()));
         tally.one(Count.DIRECTORIES);
         TreeWalk walk = new TreeWalk(client, source);
         walk.onUnlisted((directory, refused) -> {
@@ -112,13 +115,16 @@ final class ExportRun implements AutoCloseable {
             while (open.size() > walk.depth()) {
                 ended.add(end(open.pop()));
             }
-            Path path = take(stat, open.element());
             if (walk.isLoop()) {
                 tally.fail(stat.path() + ": this directory contains itself; the namespace is damaged");
             }
-            if (stat.isDirectory()) {
-                open.push(new Open(stat, path));
+            try {
+                take(stat, open);
+            } catch (IOException unwritable) {
+                fail(unwritable);
+                walk.skip();
             }
+            progress.advance(1);
             throwFatal();
         }
         while (!open.isEmpty()) {
@@ -132,32 +138,47 @@ final class ExportRun implements AutoCloseable {
         }
     }
 
-    private Path take(Stat stat, Open directory) throws IOException {
+    /** Exports an entry of the innermost open directory. A directory is then the innermost. */
+    private void take(Stat stat, Deque<Open> open) throws IOException {
         Octets name = stat.path().name();
-        if (target.isContinued()) {
-            directory.names().add(name);
+        Path path = LocalPaths.child(open.element().path(), name);
+        boolean earlier = open.element().earlier().remove(name);
+        if (stat.isDirectory()) {
+            open.push(new Open(stat, path, directory(path, earlier)));
+            tally.one(Count.DIRECTORIES);
+        } else {
+            entry(stat, path, earlier);
         }
-        Path path = LocalPaths.child(directory.path(), name);
-        try {
-            entry(stat, path);
-        } catch (IOException unwritable) {
-            fail(unwritable);
+    }
+
+    /** Creates a directory, or keeps that of the earlier run. Returns the names in it. */
+    private Set<Octets> directory(Path path, boolean earlier) throws IOException {
+        if (earlier && Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            writer.restrict(path);
+            return names(path);
         }
-        progress.advance(1);
-        return path;
+        if (earlier) {
+            LocalTrees.delete(path);
+        }
+        writer.directory(path);
+        return new HashSet<>();
+    }
+
+    private static Set<Octets> names(Path directory) throws IOException {
+        Set<Octets> names = new HashSet<>();
+        try (DirectoryStream<Path> children = Files.newDirectoryStream(directory)) {
+            children.forEach(child -> names.add(LocalPaths.name(child)));
+        } catch (DirectoryIteratorException unreadable) {
+            throw new IOException(ErrorReporter.sentence(unreadable), unreadable);
+        }
+        return names;
     }
 
     private Ended end(Open directory) {
-        boolean listed = !unlisted.remove(directory.stat().path());
-        if (listed && target.isContinued()) {
-            try (DirectoryStream<Path> children = Files.newDirectoryStream(directory.path())) {
-                for (Path child : children) {
-                    if (!directory.names().contains(LocalPaths.name(child))) {
-                        tally.leaveOver(target.readable(child.toString()));
-                    }
-                }
-            } catch (IOException | DirectoryIteratorException unreadable) {
-                tally.fail(target.readable(ErrorReporter.sentence(unreadable)));
+        if (!unlisted.remove(directory.stat().path())) {
+            for (Octets name : directory.earlier()) {
+                tally.leaveOver(
+                        target.readable(LocalPaths.child(directory.path(), name).toString()));
             }
         }
         return new Ended(directory.stat(), directory.path());
@@ -171,15 +192,25 @@ final class ExportRun implements AutoCloseable {
         }
     }
 
-    private void entry(Stat stat, Path path) throws IOException {
-        boolean several = !stat.isDirectory() && stat.nlink() > 1;
+    /** Exports anything but a directory. */
+    private void entry(Stat stat, Path path, boolean earlier) throws IOException {
+        boolean several = stat.nlink() > 1;
         Path first = several ? linked.meet(stat.inode()) : null;
+        boolean kept = earlier && first == null && isSame(stat, path);
+        if (earlier && !kept) {
+            LocalTrees.delete(path);
+        }
         if (first != null) {
             links.add(new Link(stat, first, path));
+        } else if (kept) {
+            tally.one(Count.RESUMED);
+            writer.attributes(path, stat); // they may have changed since
         } else if (!create(stat, path)) {
             tally.skip(stat.path().toString());
             return;
-        } else if (several
+        }
+        if (several
+                && first == null
                 && !linked.remember(
                         stat.inode(), path, stat.nlink(), path.toString().length())) {
             tally.one(Count.HARD_LINKS_NOT_KEPT);
@@ -226,11 +257,12 @@ final class ExportRun implements AutoCloseable {
     }
 
     private void link(Link link) throws IOException {
-        LocalTrees.delete(link.path());
         try {
             Files.createLink(link.path(), link.first());
         } catch (FileSystemException refused) {
-            if (refused instanceof NoSuchFileException || link.stat().type().isSpecial()) {
+            if (refused instanceof NoSuchFileException
+                    || refused instanceof FileAlreadyExistsException
+                    || link.stat().type().isSpecial()) {
                 throw refused;
             }
             // Some file systems have no hard links.
@@ -251,9 +283,6 @@ final class ExportRun implements AutoCloseable {
     private void file(Stat stat, Path path) throws IOException {
         if (stat.contentAbsent() || stat.size() == 0) {
             write(stat, path, new byte[0]);
-        } else if (isSame(stat, path)) {
-            tally.one(Count.RESUMED);
-            writer.attributes(path, stat); // they may have changed since
         } else if (stat.holeBytes() > 0) {
             fetchSparse(stat, path);
         } else {
@@ -261,8 +290,12 @@ final class ExportRun implements AutoCloseable {
         }
     }
 
+    /** Whether a local file has content that need not be fetched again. */
     private static boolean isSame(Stat stat, Path path) throws IOException {
-        return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+        return stat.type() == EntryType.FILE
+                && !stat.contentAbsent()
+                && stat.size() > 0
+                && Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
                 && Files.size(path) == stat.size()
                 && (int) Files.getAttribute(path, "unix:nlink") <= stat.nlink()
                 && Files.getLastModifiedTime(path).toInstant().equals(stat.mtime());

@@ -1,7 +1,6 @@
 package io.metroon.cli.transfer;
 
 import io.metroon.cli.console.LocalPaths;
-import io.metroon.cli.console.LocalTrees;
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
@@ -13,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -37,6 +37,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * Creates local copies of entries in the namespace. Until its attributes are set, only the current user can access a
  * copy. Only root can set owners; an owner that this machine doesn't know is reported, and the copy belongs to root.
  * A copy that can't have the group or the access control list of its original allows nobody more than the original.
+ * Replaces nothing: on a disk that ignores case, what has the name may be another copy.
  * JDK 17 sets the times of symlinks to the microsecond, later versions to the nanosecond. Thread-safe.
  */
 final class LocalWriter {
@@ -72,43 +73,48 @@ final class LocalWriter {
         return new LocalWriter(tally, root, setIdKept);
     }
 
-    /** Creates a directory that only its owner can enter, or restricts an existing one to its owner. */
+    /** Creates a directory that only its owner can enter. */
     void directory(Path path) throws IOException {
-        var ownerOnly = PosixFilePermissions.fromString("rwx------");
-        if (Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-            Files.setPosixFilePermissions(path, ownerOnly);
-        } else {
-            LocalTrees.delete(path);
-            Files.createDirectory(path, PosixFilePermissions.asFileAttribute(ownerOnly));
-        }
+        Files.createDirectory(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
-    /** Creates an empty file, replacing any existing entry. */
+    /** Restricts an existing directory to its owner. */
+    void restrict(Path directory) throws IOException {
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+    }
+
+    /** Creates an empty file. */
     OutputStream file(Path path) throws IOException {
         return Channels.newOutputStream(channel(path));
     }
 
     /** The same, for writes at offsets. */
     FileChannel channel(Path path) throws IOException {
-        LocalTrees.delete(path);
         return FileChannel.open(
                 path,
                 Set.of(StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE),
                 PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
     }
 
-    /** Creates a symlink, replacing any existing entry. */
+    /** Creates a symlink. */
     void symlink(Path path, Octets target) throws IOException {
-        LocalTrees.delete(path);
+        requireFree(path);
         LocalPaths.createLink(path, target);
     }
 
-    /** Creates a FIFO, a socket or a device, replacing any existing entry. Returns false if this user can't, here. */
+    /** Creates a FIFO, a socket or a device. Returns false if this user can't, here. */
     boolean special(Path path, Stat stat) throws IOException {
-        LocalTrees.delete(path);
+        requireFree(path);
         return LibC.missing().isEmpty()
                 && LibC.createSpecial(
                         path, LocalEntry.typeBits(stat.type()) | 0600, LocalEntry.deviceForLinux(stat.device()));
+    }
+
+    /** For the ways to create an entry that don't tell when its name is taken. */
+    private static void requireFree(Path path) throws IOException {
+        if (Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(path.toString());
+        }
     }
 
     /**

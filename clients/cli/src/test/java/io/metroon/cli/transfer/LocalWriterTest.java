@@ -1,6 +1,7 @@
 package io.metroon.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.cli.transfer.TransferStats.Count;
 import io.metroon.client.EntryType;
@@ -9,11 +10,14 @@ import io.metroon.client.Octets;
 import io.metroon.client.Stat;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,7 +44,7 @@ class LocalWriterTest {
 
     @Test
     void newFile_isPrivate_untilItsPermissionsAreSet() throws IOException {
-        Path file = Files.createSymbolicLink(directory.resolve("f"), directory.resolve("elsewhere"));
+        Path file = directory.resolve("f");
         LocalWriter writer = new LocalWriter(tally, false, false);
         try (OutputStream out = writer.file(file)) {
             out.write(1);
@@ -48,7 +52,24 @@ class LocalWriterTest {
         }
         writer.attributes(file, stat(0644, "anybody"));
         assertThat(Files.getPosixFilePermissions(file)).isEqualTo(PosixFilePermissions.fromString("rw-r--r--"));
-        assertThat(directory.resolve("elsewhere")).doesNotExist();
+    }
+
+    @Test
+    void aNameThatIsTaken_isNeitherReplacedNorFollowed() throws IOException {
+        Path elsewhere = Files.createDirectory(directory.resolve("elsewhere"));
+        Path taken = Files.createSymbolicLink(directory.resolve("f"), elsewhere);
+        LocalWriter writer = new LocalWriter(tally, false, false);
+
+        for (ThrowingCallable create : List.<ThrowingCallable>of(
+                () -> writer.file(taken).close(),
+                () -> writer.directory(taken),
+                () -> writer.symlink(taken, Octets.of("a//b")),
+                () -> writer.special(taken, stat(0644, "anybody")))) {
+            assertThatThrownBy(create).isInstanceOf(FileAlreadyExistsException.class);
+        }
+
+        assertThat(taken).isSymbolicLink();
+        assertThat(elsewhere).isEmptyDirectory();
     }
 
     @Test
