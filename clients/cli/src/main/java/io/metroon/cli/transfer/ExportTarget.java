@@ -2,32 +2,43 @@ package io.metroon.cli.transfer;
 
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.client.Octets;
+import io.metroon.client.Stat;
 import java.io.BufferedOutputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 
 /**
  * The local directory that an export writes to. Until the export is complete, only the user who runs it can enter the
  * directory: other users can't read a file before its permissions are set, or place a symlink where the next file goes.
- * The file {@code DIR.unfinished} next to it marks an unfinished export.
+ * The file {@code DIR.unfinished} next to it marks an unfinished export. It names the source and this very directory, since it
+ * may outlive the directory. Releases up to 0.2.0 left it empty, which fits any source and directory.
  */
 final class ExportTarget implements AutoCloseable {
     private static final Set<PosixFilePermission> OWNER_ONLY = EnumSet.of(
             PosixFilePermission.OWNER_READ, PosixFilePermission.OWNER_WRITE, PosixFilePermission.OWNER_EXECUTE);
+
+    /** Tells the directory from a later one with its inode number. {@link LocalWriter#attributes} removes it in the end. */
+    private static final Octets TAG = Octets.of("user.metroon.export");
 
     private final Path shown;
     private final Octets name;
@@ -45,52 +56,93 @@ final class ExportTarget implements AutoCloseable {
     }
 
     /**
-     * Opens a directory that is new, empty or an unfinished export.
+     * Opens a directory that is new, empty or an unfinished export of this source.
      *
      * @throws IOException if it is none of these
      */
-    static ExportTarget claim(Path target) throws IOException {
+    static ExportTarget claim(Path target, Stat source) throws IOException {
         Path shown = target.toAbsolutePath().normalize();
         if (shown.getParent() == null) {
-            throw occupied(shown);
+            throw occupied(shown, source);
         }
-        Octets name = LocalPaths.name(shown);
         PinnedDirectory parent = PinnedDirectory.open(shown.getParent());
-        Path marker = nextTo(parent, name, ".unfinished");
-        boolean begun = Files.exists(marker, LinkOption.NOFOLLOW_LINKS);
         try {
-            replace(marker).close();
-            UserPrincipal self = Files.getOwner(marker, LinkOption.NOFOLLOW_LINKS);
-            return new ExportTarget(shown, name, parent, claim(shown, name, parent, self, begun), begun);
-        } catch (IOException refused) {
-            if (!begun) {
-                Files.deleteIfExists(marker);
+            // The next marker. The one that is there stays as it is if the directory is refused.
+            Path draft = Files.createTempFile(parent.path(), ".metroon-", ".unfinished");
+            try {
+                return claim(shown, source, parent, draft);
+            } finally {
+                Files.deleteIfExists(draft);
             }
+        } catch (IOException refused) {
             parent.close();
             throw refused;
         }
     }
 
-    private static PinnedDirectory claim(
-            Path shown, Octets name, PinnedDirectory parent, UserPrincipal self, boolean begun) throws IOException {
+    private static ExportTarget claim(Path shown, Stat source, PinnedDirectory parent, Path draft) throws IOException {
+        UserPrincipal self = Files.getOwner(draft, LinkOption.NOFOLLOW_LINKS);
+        Octets name = LocalPaths.name(shown);
+        Path marker = nextTo(parent, name, ".unfinished");
         Path path = LocalPaths.child(parent.path(), name);
         if (!Files.exists(path, LinkOption.NOFOLLOW_LINKS)) {
             Files.createDirectory(path, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
         }
         PinnedDirectory directory = open(shown, name, parent);
         try {
-            boolean continued = begun && isPrivate(directory.path(), self);
+            boolean continued = isPrivate(directory.path(), self)
+                    && !isEmpty(directory.path())
+                    && isMarked(marker, self, mark(source, directory.path()));
             if (!continued && isEmpty(directory.path())) {
                 makePrivate(directory.path(), self);
             }
             // Check again: others may have been able to write here until now.
             if (!continued && !isEmpty(directory.path())) {
-                throw occupied(shown);
+                throw occupied(shown, source);
             }
-            return directory;
+            if (!continued) {
+                tag(directory.path());
+            }
+            try (FileChannel out = FileChannel.open(draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                Channels.newOutputStream(out).write(mark(source, directory.path()));
+                out.force(true);
+            }
+            Files.move(draft, marker, StandardCopyOption.ATOMIC_MOVE);
+            return new ExportTarget(shown, name, parent, directory, continued);
         } catch (IOException refused) {
             directory.close();
             throw refused;
+        }
+    }
+
+    /** The content of the marker. */
+    private static byte[] mark(Stat source, Path directory) throws IOException {
+        boolean tagged = LibC.missing().isEmpty() && LibC.xattrNames(directory).contains(TAG);
+        String identity = tagged
+                ? "tag " + Octets.of(LibC.xattr(directory, TAG)).encoded()
+                : "inode " + Files.getAttribute(directory, "unix:ino");
+        String text = "from " + source.path().encoded() + " inode " + source.inode() + "\nto " + identity + "\n";
+        return text.getBytes(StandardCharsets.US_ASCII);
+    }
+
+    private static boolean isMarked(Path marker, UserPrincipal self, byte[] mark) throws IOException {
+        if (!Files.isRegularFile(marker, LinkOption.NOFOLLOW_LINKS)
+                || !Files.getOwner(marker, LinkOption.NOFOLLOW_LINKS).equals(self)) {
+            return false;
+        }
+        try (InputStream in = Files.newInputStream(marker, LinkOption.NOFOLLOW_LINKS)) {
+            byte[] found = in.readNBytes(mark.length + 1);
+            return found.length == 0 || Arrays.equals(found, mark);
+        }
+    }
+
+    private static void tag(Path directory) {
+        try {
+            if (LibC.missing().isEmpty()) {
+                LibC.setXattr(directory, TAG, UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
+            }
+        } catch (IOException withoutXattrs) {
+            // Then its inode number must do.
         }
     }
 
@@ -103,8 +155,9 @@ final class ExportTarget implements AutoCloseable {
         }
     }
 
-    private static IOException occupied(Path shown) {
-        return new FileSystemException(shown.toString(), null, "must be new, empty or an unfinished export");
+    private static IOException occupied(Path shown, Stat source) {
+        return new FileSystemException(
+                shown.toString(), null, "must be new, empty or an unfinished export of " + source.path());
     }
 
     private static boolean isEmpty(Path directory) throws IOException {

@@ -40,7 +40,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A cluster below feature level 11 gets hard links as separate files, holes as zeros, and no special files.
  */
 public final class ImportRun {
+    /** Its value is the real path of the source. */
     static final String MARKER = "user.metroon.import";
+    /** The value that releases up to 0.2.0 gave the marker. */
+    private static final Octets ANY_SOURCE = Octets.of("unfinished");
     /** The name under which every directory of a namespace shows its snapshots. */
     private static final Octets RESERVED = MetroonPath.SNAPSHOTS;
 
@@ -118,7 +121,7 @@ public final class ImportRun {
     }
 
     private void copy(LocalEntry top, MetroonPath target) throws IOException {
-        Stat claimed = claim(target);
+        Stat claimed = claim(LocalPaths.octets(top.path().toRealPath()), target);
         changed = true;
         Importer importer = Importer.of(client.blocking(), claimed, tally, owners);
         Attributes attributes = importer.attributes(top);
@@ -139,19 +142,22 @@ public final class ImportRun {
 
     /**
      * Marks the target as an unfinished import before anything is created in it, and closes it. It must be new, empty or
-     * already marked.
+     * already marked for this source.
      */
-    private Stat claim(MetroonPath target) {
-        Attributes marked = Attributes.NONE.xattr(MARKER, Octets.of("unfinished"));
+    private Stat claim(Octets source, MetroonPath target) {
+        Attributes marked = Attributes.NONE.xattr(MARKER, source);
         Operation.Create create =
                 Operation.Create.directory(target).withParents().orExisting();
         boolean created = client.blocking().execute(create.with(marked)).created();
         changed = created;
         Stat found = client.blocking().stat(target);
-        resumed = !created && found.xattrs().containsKey(MARKER);
+        Octets begun = found.xattrs().get(MARKER);
+        resumed = !created && begun != null && (source.equals(begun) || ANY_SOURCE.equals(begun));
         if (!created && !resumed && !isEmpty(target)) {
-            throw new RefusedException(
-                    ErrorCode.ENOTEMPTY, 409, target, target + " must be new, empty or an unfinished import");
+            String reason = begun == null
+                    ? " must be new, empty or an unfinished import"
+                    : " is an unfinished import of " + begun + ", not of " + source;
+            throw new RefusedException(ErrorCode.ENOTEMPTY, 409, target, target + reason);
         }
         try {
             return client.blocking().setAttributes(target, closed(found, marked));
