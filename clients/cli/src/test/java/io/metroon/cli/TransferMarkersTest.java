@@ -8,7 +8,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.stream.Stream;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -92,5 +95,29 @@ class TransferMarkersTest {
         Files.delete(mine);
         exits(ExitCode.DONE, "export", "/two", target);
         assertThat(home.resolve("target.unfinished")).doesNotExist();
+    }
+
+    @Test
+    void export_syncsItsDirectory_andTheOneThatHadTheMarker() throws IOException {
+        exits(ExitCode.DONE, "mkdir", "/one");
+        Path events = home.resolve("events.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withThreshold(Duration.ZERO);
+            recording.start();
+            exits(ExitCode.DONE, "export", "/one", target);
+            recording.stop();
+            recording.dump(events);
+        }
+
+        // The paths of pinned directories end with a dot. Calls of syncfs are no events.
+        assertThat(RecordingFile.readAllEvents(events).stream()
+                        .filter(event -> event.getEventType().getName().equals("jdk.FileForce"))
+                        .filter(event -> Thread.currentThread()
+                                .getName()
+                                .equals(event.getThread().getJavaName()))
+                        .map(event -> String.valueOf(event.getString("path")))
+                        .filter(path -> path.endsWith("/."))
+                        .distinct())
+                .hasSize(2);
     }
 }

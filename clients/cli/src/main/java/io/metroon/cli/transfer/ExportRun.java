@@ -134,7 +134,18 @@ final class ExportRun implements AutoCloseable {
         Ended top = ended.remove(ended.size() - 1);
         ended.forEach(this::attributes);
         if (tally.isComplete()) {
-            attributes(top);
+            finish(top);
+        }
+    }
+
+    /** Syncs first, which may take long: with its own attributes, the directory can no longer be continued. */
+    private void finish(Ended top) {
+        try {
+            absent.flush();
+            target.sync();
+            writer.attributesOnDisk(top.path(), top.stat());
+        } catch (IOException unwritable) {
+            fail(unwritable);
         }
     }
 

@@ -204,9 +204,24 @@ final class ExportTarget implements AutoCloseable {
         Files.delete(nextTo(parent, name, ".absent"));
     }
 
-    /** Marks the export as complete. */
+    /** Puts what was exported on disk. Without the C library, {@link LocalWriter} has done that for each entry. */
+    void sync() throws IOException {
+        if (LibC.missing().isEmpty()) {
+            LibC.syncFileSystem(path());
+        }
+        force(nextTo(parent, name, ".absent"));
+    }
+
+    /** Marks the export as complete, on disk. */
     void finish() throws IOException {
         Files.delete(nextTo(parent, name, ".unfinished"));
+        force(parent.path());
+    }
+
+    private static void force(Path path) throws IOException {
+        try (FileChannel channel = FileChannel.open(path, LinkOption.NOFOLLOW_LINKS)) {
+            channel.force(true);
+        }
     }
 
     /** Creates a new file. An existing one is deleted, not written to: it could be another user's symlink. */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * What Linux' C library has and Java lacks: extended attributes outside {@code user.}, which hold access control lists,
- * special files, and holes.
+ * special files, holes, and the sync of a file system.
  * Symlinks are not followed. Ask {@link #missing} before anything else. Thread-safe.
  */
 final class LibC {
@@ -138,6 +138,21 @@ final class LibC {
         }
     }
 
+    /** Writes all changes of the file system that has this directory to its disk. */
+    static void syncFileSystem(Path directory) throws IOException {
+        int descriptor = open(terminated(LocalPaths.octets(directory)), 0);
+        if (descriptor < 0) {
+            throw failure(directory);
+        }
+        try {
+            if (syncfs(descriptor) != 0) {
+                throw failure(directory);
+            }
+        } finally {
+            int unused = close(descriptor);
+        }
+    }
+
     static Holes holes(Path file) throws IOException {
         int descriptor = open(terminated(LocalPaths.octets(file)), 0);
         if (descriptor < 0) {
@@ -202,6 +217,8 @@ final class LibC {
     private static native int open(byte[] path, int flags);
 
     private static native NativeLong lseek(int descriptor, NativeLong offset, int whence);
+
+    private static native int syncfs(int descriptor);
 
     private static native int close(int descriptor);
 
