@@ -124,7 +124,11 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
         if (change instanceof AccountChange.DeleteUser || change instanceof AccountChange.RevokeToken) {
             return true;
         }
-        Kinds.requireAmong(change, AccountChange.PutUser.class, AccountChange.CreateToken.class);
+        // Rights must be taken away also now, and a login through an identity provider stores the user's groups.
+        if (change instanceof AccountChange.PutUser put) {
+            return !put.create();
+        }
+        Kinds.requireAmong(change, AccountChange.CreateToken.class);
         return false;
     }
 

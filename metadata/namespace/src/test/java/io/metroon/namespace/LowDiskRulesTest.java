@@ -78,6 +78,16 @@ class LowDiskRulesTest {
     }
 
     @Test
+    void aUserCanBeChanged_butNotAdded() {
+        Command regroup = new Command.Account(new AccountChange.PutUser("ada", false, List.of("staff"), null));
+        Command password = new Command.Account(new AccountChange.PutUser("ada", false, null, new byte[1]));
+        Command add = new Command.Account(new AccountChange.PutUser("ada", true, null, new byte[1]));
+
+        assertThat(List.of(regroup, password, by("root", regroup))).allMatch(LowDiskRules.ALWAYS::accepts);
+        assertThat(List.of(add, by("root", add))).noneMatch(LowDiskRules.AT_BEST::accepts);
+    }
+
+    @Test
     void whatTakesSpace_isRefusedInEveryWrapper() {
         assertThat(wrapped(
                         file("/new"),
