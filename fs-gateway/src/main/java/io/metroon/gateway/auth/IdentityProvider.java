@@ -12,7 +12,7 @@ public interface IdentityProvider {
      *
      * @param user as in {@link io.metroon.namespace.model.Caller}, not checked yet
      * @param groups the same; absent if the provider doesn't manage them
-     * @param issuedSeconds when the token was issued, in seconds since 1970
+     * @param issuedSeconds when the token was issued, in seconds since 1970; 0 if it doesn't tell
      * @param untilMillis from when the token is refused, in milliseconds since 1970
      */
     record Identity(String user, @Nullable List<String> groups, long issuedSeconds, long untilMillis) {}

@@ -74,7 +74,8 @@ record ProvidedUsers(NamespaceService service, boolean adds, Duration timeout) {
                             + " provider vouch for this user: metroon user change " + user.name() + " --no-password");
         }
         List<String> groups = identity.groups();
-        return groups == null || groups.equals(user.groups()) || identity.issuedSeconds() <= since.groupsSeconds();
+        boolean knownToBeOld = identity.issuedSeconds() > 0 && identity.issuedSeconds() <= since.groupsSeconds();
+        return groups == null || groups.equals(user.groups()) || knownToBeOld;
     }
 
     private Future<RevisionedReply> put(Identity identity, @Nullable User before, String client, Context context) {

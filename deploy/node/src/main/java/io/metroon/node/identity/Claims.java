@@ -33,7 +33,9 @@ record Claims(JsonObject all, IdentitySettings settings) {
                 && !String.valueOf(all.getValue("email_verified", true)).equalsIgnoreCase("true")) {
             throw new IllegalStateException("its email address is not verified");
         }
-        long issued = all.getValue("iat") instanceof Number time ? time.longValue() : 0;
+        // Not the end, since an older token may live longer, and would then keep newer ones from changing the groups.
+        long issued =
+                all.getValue("iat", all.getValue("nbf")) instanceof Number time ? Math.max(0, time.longValue()) : 0;
         return new Identity(
                 name(user), groups(), issued, (long) ((end.doubleValue() + settings.skewSeconds()) * 1_000));
     }

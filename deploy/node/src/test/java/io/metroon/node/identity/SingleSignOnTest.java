@@ -116,6 +116,41 @@ class SingleSignOnTest {
         assertThat(send("a\nb", 0).problem()).isEqualTo("401 EAUTH");
     }
 
+    /** Of a token without {@code iat}, and with these other claims. */
+    private String groupsWithoutIssueTime(JsonObject others, String... groups) throws Exception {
+        JsonObject claims = provider.claims("metroon", "ada").mergeIn(others);
+        claims.put("groups", new JsonArray(List.of(groups))).remove("iat");
+        Answer answer =
+                metroon.send("GET", "/v1/me", "Authorization", "Bearer " + SmallProvider.sign("1", key, claims));
+        assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+        return answer.json().path("groups").toString();
+    }
+
+    @Test
+    void tokensWithoutAnIssueTime_areOrderedByTheirStart() throws Exception {
+        addRoot();
+        add("ada", "null");
+        long now = System.currentTimeMillis() / 1_000;
+
+        assertThat(groupsWithoutIssueTime(JsonObject.of("nbf", now - 20), "wheel"))
+                .isEqualTo("[\"wheel\"]");
+        assertThat(groupsWithoutIssueTime(JsonObject.of("nbf", now - 10), "staff"))
+                .isEqualTo("[\"staff\"]");
+        assertThat(groupsWithoutIssueTime(JsonObject.of("nbf", now - 20), "wheel"))
+                .isEqualTo("[\"staff\"]");
+    }
+
+    @Test
+    void aTokenOfUnknownAge_setsTheGroups_andHoldsUpNoOther() throws Exception {
+        addRoot();
+        add("ada", "null");
+        assertThat(groups("ada", 0, "wheel")).isEqualTo("[\"wheel\"]");
+
+        assertThat(groupsWithoutIssueTime(JsonObject.of(), "staff")).isEqualTo("[\"staff\"]");
+        assertThat(groupsWithoutIssueTime(JsonObject.of("nbf", -1), "guests")).isEqualTo("[\"guests\"]");
+        assertThat(groups("ada", 10, "staff")).isEqualTo("[\"staff\"]");
+    }
+
     private HttpResponse<Stream<String>> watch(String target, JsonObject claims) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metroon.port + target))
                 .header("Authorization", "Bearer " + SmallProvider.sign("1", key, claims))
