@@ -151,6 +151,23 @@ class SingleSignOnTest {
         assertThat(groups("ada", 10, "staff")).isEqualTo("[\"staff\"]");
     }
 
+    @Test
+    void aRemovedUser_comesBackWithAValidToken_unlessTheNameHasAPassword() throws Exception {
+        metroon.close();
+        metroon = gateway(true);
+        addRoot();
+        for (int round = 0; round < 2; round++) {
+            assertThat(send("ada", 0).status()).isEqualTo(200);
+            assertThat(metroon.send("DELETE", "/v1/users/ada", "Authorization", ROOT)
+                            .status())
+                    .isEqualTo(204);
+        }
+
+        add("ada", "\"known to nobody\"");
+
+        assertThat(send("ada", 0, "staff").problem()).isEqualTo("401 EAUTH");
+    }
+
     private HttpResponse<Stream<String>> watch(String target, JsonObject claims) throws Exception {
         HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + metroon.port + target))
                 .header("Authorization", "Bearer " + SmallProvider.sign("1", key, claims))
