@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -67,5 +69,48 @@ class UsersTest {
                                 .body())
                         .contains("\"leader\":")
                         .doesNotContain("unreachable"));
+    }
+
+    @Test
+    void aNodeThatCatchesUpForAnOperator_refusesATokenThatWasRevokedMeanwhile(Vertx vertx) throws Exception {
+        InProcessNodes nodes = new InProcessNodes(vertx, temporary);
+        List<NodeConfig> all = nodes.found(3);
+        NodeConfig first = all.get(0);
+        NodeConfig late = all.get(2);
+        all.forEach(nodes::deploy);
+        all.forEach(nodes::awaitReady);
+        addRoot(nodes, first);
+        JsonObject token = new JsonObject(nodes.send(late, "POST", "/v1/tokens", "{}", "Authorization", ROOT)
+                .body());
+        String login = "Bearer " + token.getString("token");
+        assertThat(nodes.send(late, "GET", "/v1/backup", "", "Authorization", login)
+                        .statusCode())
+                .isEqualTo(200);
+        assertThat(nodes.send(late, "POST", "/v1/cluster/cut", "{\"seconds\":4}", "Authorization", login)
+                        .statusCode())
+                .isLessThan(300);
+        String revoked = "/v1/tokens/" + token.getValue("id");
+        await().atMost(TIMEOUT)
+                .untilAsserted(() -> assertThat(nodes.send(first, "DELETE", revoked, "", "Authorization", ROOT)
+                                .statusCode())
+                        .isIn(204, 404));
+
+        List<FutureTask<Integer>> reads = new ArrayList<>();
+        for (String target : List.of("/v1/backup", "/v1/cluster/loss?node=2", "/v1/space/check")) {
+            FutureTask<Integer> read = new FutureTask<>(() ->
+                    nodes.send(late, "GET", target, "", "Authorization", login).statusCode());
+            new Thread(read).start();
+            reads.add(read);
+        }
+
+        assertThat(List.of(reads.get(0).get(), reads.get(1).get(), reads.get(2).get()))
+                .isSubsetOf(401, 503, 504);
+    }
+
+    private static void addRoot(InProcessNodes nodes, NodeConfig node) throws Exception {
+        await().atMost(TIMEOUT)
+                .until(() -> nodes.send(node, "DELETE", "/v1/users/nobody").statusCode() == 404);
+        String root = "{\"name\":\"root\",\"password\":\"long enough\"}";
+        assertThat(nodes.send(node, "POST", "/v1/users", root).statusCode()).isEqualTo(201);
     }
 }

@@ -19,6 +19,7 @@ import io.metroon.gateway.http.QueryParameters;
 import io.metroon.gateway.http.RequestHeaders;
 import io.metroon.gateway.http.Sender;
 import io.metroon.namespace.AccountChange;
+import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
@@ -307,6 +308,21 @@ public final class Exchange {
     public Future<RevisionedReply> query(Query query, ReadMode mode, Duration timeout) {
         return permit.memory()
                 .read(0, () -> service.query(query, mode, timeout), HeapSize::withResponse, context, memoryWait());
+    }
+
+    /**
+     * Fails unless the sender may read as an operator, in this node's state of now. A request is let in by the state that the node had when it
+     * came, so a read that has caught up with the cluster asks again.
+     */
+    public Future<Void> requireOperator() {
+        if (!service.hasUsers()) {
+            return Future.succeededFuture();
+        }
+        Query right = new Query.Account(new AccountQuery.Operator(false));
+        return here(service.query(right, new ReadMode.Stale(), timeout()))
+                .compose(answer -> answer.reply() instanceof Refusal refusal
+                        ? Future.failedFuture(HttpErrors.refused(refusal, answer.revision(), List.of()))
+                        : Future.succeededFuture());
     }
 
     /** A response that has begun can't become a 503, so it waits longer. */

@@ -43,8 +43,10 @@ final class BackupRoute {
         }
         String keyId = call.parameters().text("keyId");
         return call.here(source.open(withContent, skipLost))
-                .compose(
-                        backup -> call.onWorker(() -> requireKey(backup, keyId)).onFailure(refused -> backup.close()))
+                .compose(backup -> Future.succeededFuture()
+                        .compose(opened -> call.requireOperator())
+                        .compose(allowed -> call.onWorker(() -> requireKey(backup, keyId)))
+                        .onFailure(refused -> backup.close()))
                 .map(backup -> Response.streamed(MEDIA_TYPE, new Body(call, backup))
                         .with(HttpHeaders.CONTENT_DISPOSITION, "attachment; filename=\"" + fileName(backup) + '"')
                         .at(backup.revision()));

@@ -30,7 +30,7 @@ final class PageStreams {
 
     private final Semaphore running = new Semaphore(RUNNING_MAX);
 
-    /** {@code begin} may block, and refuse. */
+    /** {@code begin} may block, and refuse. When it returns, this node has caught up, and the sender must still be an operator. */
     Future<Response> stream(Exchange call, Callable<Pages> begin) {
         return Future.succeededFuture(Response.streamed(MEDIA_TYPE, out -> {
             if (!running.tryAcquire()) {
@@ -39,6 +39,7 @@ final class PageStreams {
             // Not a worker of the gateway: a page waits for answers that those workers give.
             ExecutorService thread = Executors.newSingleThreadExecutor(Transfers.threads("check"));
             return on(thread, call, begin)
+                    .compose(check -> call.requireOperator().map(check))
                     .compose(check -> AsyncLoop.whileTrue(
                             () -> send(on(thread, call, check::next), out).map(sent -> !check.isDone())))
                     .onComplete(ended -> {

@@ -125,6 +125,25 @@ final class AdministrationTest {
     }
 
     @Test
+    void aBackupWhoseClusterGetsUsersBeforeItsSnapshotIsTaken_isRefused_andReleased(Vertx vertx) {
+        PiecewiseBackup slow = new PiecewiseBackup();
+        slow.snapshot = new CompletableFuture<>();
+        try (RunningGateway open = new RunningGateway(vertx, new AdminFacade(CLUSTER, CLUSTER, slow));
+                RawConnection raw = open.connect()) {
+            open.service.raiseLevel();
+            raw.say("GET /v1/backup HTTP/1.1\nHost: localhost\n\n");
+            await().until(() -> slow.opens.get() == 1);
+            String root = "{\"name\":\"root\",\"password\":\"long enough\"}";
+            assertThat(open.sendJson("POST", "/v1/users", root).status()).isEqualTo(201);
+
+            slow.snapshot.complete(null);
+
+            assertThat(raw.hear().status()).isEqualTo(401);
+            await().until(() -> slow.closes.get() > 0);
+        }
+    }
+
+    @Test
     void aBackupThatFails_endsTheConnection() {
         BACKUPS.breaksOff = true;
         try (RawConnection raw = metroon.connect()) {
