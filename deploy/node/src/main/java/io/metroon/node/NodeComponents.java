@@ -5,7 +5,6 @@ import io.metroon.consensus.ReadSettings;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.gateway.Gateway;
-import io.metroon.gateway.auth.IdentityProvider;
 import io.metroon.gateway.facade.Facade;
 import io.metroon.gateway.s3.S3Config;
 import io.metroon.gateway.server.GatewayConfig;
@@ -136,6 +135,8 @@ final class NodeComponents {
     private volatile @Nullable StoreMaintenance maintenance;
     private volatile @Nullable Housekeeping housekeeping;
     private long renewal = -1;
+    private final @Nullable OpenIdProvider identityProvider;
+    private long providerKeysTimer = -1;
     private Future<?> reloaded = Future.succeededFuture();
     private String earlyDamage = "";
 
@@ -225,6 +226,7 @@ final class NodeComponents {
         facades.add(new PeerMembersFacade(keys.cluster(), view, admin, guard, startup));
         facades.add(guard);
         facades.add(new AuditFacade(directory.auditLog(), NodeLog::flushAudit));
+        identityProvider = identityProvider(vertx, config);
         gateway = new Gateway(
                 vertx,
                 new GatewayConfig(
@@ -238,7 +240,7 @@ final class NodeComponents {
                                 certificates == null ? null : certificates.forClients(),
                                 config.insecureAllowAnyone(),
                                 certificates == null ? Set.of() : certificates.hosts(),
-                                identityProvider(vertx, config),
+                                identityProvider,
                                 session -> certificates == null
                                         ? Optional.empty()
                                         : certificates.user(session, keys.cluster()))),
@@ -258,7 +260,7 @@ final class NodeComponents {
         startup.follow(service, view, certificates, s3 == null ? null : s3.keys());
     }
 
-    private static @Nullable IdentityProvider identityProvider(Vertx vertx, NodeConfig config) {
+    private static @Nullable OpenIdProvider identityProvider(Vertx vertx, NodeConfig config) {
         IdentitySettings settings = config.http().identityProvider();
         return settings == null ? null : new OpenIdProvider(vertx, settings, System::nanoTime);
     }
@@ -453,6 +455,9 @@ final class NodeComponents {
             metrics.watch(renewed);
             renewal = vertx.setPeriodic(RENEWAL_MILLIS, id -> renew(renewed));
         }
+        if (identityProvider != null) {
+            providerKeysTimer = identityProvider.keepFresh();
+        }
     }
 
     /**
@@ -532,6 +537,7 @@ final class NodeComponents {
     /** Closes everything, after the gateway was stopped. If the node failed, nothing more is written. */
     void close() throws Exception {
         vertx.cancelTimer(renewal);
+        vertx.cancelTimer(providerKeysTimer);
         if (maintenance != null) {
             maintenance.close();
         }

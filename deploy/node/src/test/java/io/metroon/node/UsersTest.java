@@ -3,12 +3,16 @@ package io.metroon.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.metroon.node.config.HttpSettings;
+import io.metroon.node.config.IdentitySettings;
 import io.metroon.node.config.NodeConfig;
+import io.metroon.node.identity.SmallProvider;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.KeyPair;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
@@ -112,5 +116,29 @@ class UsersTest {
                 .until(() -> nodes.send(node, "DELETE", "/v1/users/nobody").statusCode() == 404);
         String root = "{\"name\":\"root\",\"password\":\"long enough\"}";
         assertThat(nodes.send(node, "POST", "/v1/users", root).statusCode()).isEqualTo(201);
+    }
+
+    @Test
+    void aNodeHasTheKeysOfTheProvider_beforeItsFirstToken(Vertx vertx) throws Exception {
+        InProcessNodes nodes = new InProcessNodes(vertx, temporary);
+        NodeConfig node = nodes.found(1).get(0);
+        String token;
+        try (SmallProvider provider = new SmallProvider(vertx)) {
+            KeyPair key = SmallProvider.newKey();
+            provider.publish("1", key);
+            token = SmallProvider.sign("1", key, provider.claims("metroon", "ada"));
+            IdentitySettings issuer =
+                    new IdentitySettings(provider.issuer(), "metroon", null, null, null, null, true, null, null);
+            HttpSettings http = new HttpSettings(
+                    null, null, null, null, null, null, null, null, null, null, null, null, null, null, issuer);
+            nodes.deploy(new NodeConfig(1, node.data(), node.members(), 0, null, node.content(), http, null, false));
+            await().until(() -> provider.fetches() > 0);
+            nodes.awaitReady(node);
+            addRoot(nodes, node);
+        }
+
+        assertThat(nodes.send(node, "GET", "/v1/me", "", "Authorization", "Bearer " + token)
+                        .body())
+                .contains("\"ada\"");
     }
 }

@@ -13,6 +13,7 @@ import io.vertx.ext.auth.authentication.TokenCredentials;
 import io.vertx.ext.auth.jwt.JWTAuth;
 import io.vertx.ext.auth.jwt.JWTAuthOptions;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -40,12 +41,16 @@ public final class OpenIdProvider implements IdentityProvider {
     private @Nullable JWTAuth current;
     private long triedNanos;
 
+    /** When a token last caused a fetch. The others don't count for the limit, so that they never delay a new key. */
+    private long askedNanos;
+
     /** {@code clockNanos} runs like {@link System#nanoTime}. */
     public OpenIdProvider(Vertx vertx, IdentitySettings settings, LongSupplier clockNanos) {
         this.vertx = vertx;
         this.settings = settings;
         this.clockNanos = clockNanos;
         keys = new ProviderKeys(vertx, settings);
+        askedNanos = clockNanos.getAsLong() - RETRY_NANOS;
     }
 
     /**
@@ -64,6 +69,16 @@ public final class OpenIdProvider implements IdentityProvider {
         } finally {
             vertx.close();
         }
+    }
+
+    /** Fetches the keys now and every ten minutes, also while no token comes. Returns the timer of Vert.x, which the caller cancels. */
+    public long keepFresh() {
+        return keepFresh(Duration.ofNanos(FRESH_NANOS));
+    }
+
+    long keepFresh(Duration period) {
+        fetch();
+        return vertx.setPeriodic(period.toMillis(), timer -> fetch());
     }
 
     @Override
@@ -120,13 +135,18 @@ public final class OpenIdProvider implements IdentityProvider {
     private synchronized Future<JWTAuth> verifier(boolean lacksKey) {
         long now = clockNanos.getAsLong();
         Future<JWTAuth> known = latest;
-        if (known == null || (now - triedNanos >= RETRY_NANOS && (lacksKey || isOld(known, now)))) {
-            triedNanos = now;
-            known = keys.fetch().map(this::verifierWith).onSuccess(this::use).recover(this::previous);
-            latest = known;
+        if (known == null || (now - askedNanos >= RETRY_NANOS && (lacksKey || isOld(known, now)))) {
+            askedNanos = now;
+            known = fetch();
         }
         // Nobody waits for new keys who doesn't need them.
         return current == null || lacksKey ? known : Future.succeededFuture(current);
+    }
+
+    private synchronized Future<JWTAuth> fetch() {
+        triedNanos = clockNanos.getAsLong();
+        latest = keys.fetch().map(this::verifierWith).onSuccess(this::use).recover(this::previous);
+        return latest;
     }
 
     private boolean isOld(Future<JWTAuth> known, long now) {

@@ -2,6 +2,7 @@ package io.metroon.node.identity;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.gateway.auth.IdentityProvider.Identity;
 import io.metroon.node.config.IdentitySettings;
@@ -15,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -276,6 +278,33 @@ class OpenIdProviderTest {
         clockNanos.addAndGet(OpenIdProvider.FRESH_NANOS);
         assertThat(verify(valid).user()).isEqualTo("ada");
         assertThat(verify(valid).user()).isEqualTo("ada");
+    }
+
+    @Test
+    void aWithdrawnKey_endsWithoutARequest() throws Exception {
+        String old = token(claims -> {});
+        assertThat(verify(old).user()).isEqualTo("ada");
+        long timer = verifier.keepFresh(Duration.ofMillis(50));
+        try {
+            await().until(() -> provider.fetches() > 1);
+            provider.publish("2", other);
+
+            // The clock stands still, so no request makes it fetch.
+            await().untilAsserted(() -> assertRefused(old, ""));
+        } finally {
+            vertx.cancelTimer(timer);
+        }
+    }
+
+    @Test
+    void aFetchWithoutARequest_doesNotDelayThatForANewKey() throws Exception {
+        vertx.cancelTimer(verifier.keepFresh());
+        assertThat(verify(token(claims -> {})).user()).isEqualTo("ada");
+        provider.publish("2", other);
+
+        assertThat(verify(SmallProvider.sign("2", other, provider.claims(AUDIENCE, "ada")))
+                        .user())
+                .isEqualTo("ada");
     }
 
     @Test

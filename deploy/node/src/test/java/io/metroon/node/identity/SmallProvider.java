@@ -54,7 +54,7 @@ public final class SmallProvider implements AutoCloseable {
     }
 
     /** How often the keys were fetched. */
-    int fetches() {
+    public int fetches() {
         return fetches.get();
     }
 
