@@ -238,8 +238,8 @@ public final class NodeCertificates implements PeerTls {
     }
 
     /**
-     * Whether a connection to the gateway must end: its certificate is revoked, or was a user's and has run out. That ends its streams,
-     * and makes a client show its renewed certificate.
+     * Whether a connection to the gateway must end: its certificate is revoked, or was a user's and has run out or lost its authority. That
+     * ends its streams, and makes a client show its renewed certificate.
      */
     public boolean hasLapsed(SSLSession session) {
         UserCertificates known = users;

@@ -19,10 +19,8 @@ final class UserCertificates {
 
     private final X509TrustManager authority;
 
-    /** What a session showed, so that it is checked once for each connection. */
-    private record Shown(Optional<CertifiedUser> user, long untilMillis) {
-        static final Shown NOBODY = new Shown(Optional.empty(), Long.MAX_VALUE);
-    }
+    /** What a session showed, so that it is checked once for each connection and each change of the authorities. */
+    private record Shown(UserCertificates to, Optional<CertifiedUser> user, long untilMillis) {}
 
     UserCertificates(Vertx vertx, PemTrustOptions authority) throws IOException {
         try {
@@ -39,28 +37,32 @@ final class UserCertificates {
         return System.currentTimeMillis() < shown.untilMillis() ? shown.user() : Optional.empty();
     }
 
-    /** Whether the other end was a user until its certificate ran out. */
+    /** Whether the other end was a user until its certificate ran out, or its authority was removed. */
     boolean hasRunOut(SSLSession session) {
         return known(session).user().isPresent() && atOtherEnd(session).isEmpty();
     }
 
     private Shown known(SSLSession session) {
-        if (!(session.getValue(KNOWN) instanceof Shown)) {
-            session.putValue(KNOWN, shown(session));
+        Shown last = (Shown) session.getValue(KNOWN);
+        if (last != null && last.to() == this) {
+            return last;
         }
-        return (Shown) session.getValue(KNOWN);
+        Shown now = shown(session, last == null ? Optional.empty() : last.user());
+        session.putValue(KNOWN, now);
+        return now;
     }
 
-    private Shown shown(SSLSession session) {
+    /** A {@code former} user whom these authorities don't name has run out. */
+    private Shown shown(SSLSession session, Optional<CertifiedUser> former) {
         try {
             X509Certificate[] chain = (X509Certificate[]) session.getPeerCertificates();
             Optional<CertifiedUser> user = CertifiedUser.of(chain[0]);
             if (user.isPresent()) {
                 authority.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
             }
-            return new Shown(user, chain[0].getNotAfter().toInstant().toEpochMilli());
+            return new Shown(this, user, chain[0].getNotAfter().toInstant().toEpochMilli());
         } catch (SSLPeerUnverifiedException | CertificateException | ClassCastException e) {
-            return Shown.NOBODY;
+            return new Shown(this, former, 0);
         }
     }
 }

@@ -12,10 +12,12 @@ import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.TlsFiles;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.SSLOptions;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
@@ -25,7 +27,10 @@ import java.security.KeyStore;
 import java.util.Base64;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,6 +139,66 @@ class NodeCertificatesTest {
 
         assertThat(loaded.reload()).isTrue();
         assertThat(hosts).containsExactly("new.example");
+    }
+
+    @Test
+    void aUserOfARemovedAuthority_isLoggedOutOfAnOpenConnection() throws Exception {
+        CertifiedUser ada = new CertifiedUser("0".repeat(32), "ada");
+        NodeCertificates loaded = load(certificate, key);
+        SSLSession session =
+                sessionOf(authority.issue("ada", Subject.client("ada", ada.toString()), Life.OF_CERTIFICATE), loaded);
+        SSLSession program =
+                sessionOf(authority.issue("program", Subject.client("program"), Life.OF_CERTIFICATE), loaded);
+        assertThat(loaded.user(session, ada.cluster())).contains("ada");
+        assertThat(loaded.hasLapsed(program)).isFalse();
+        Path trusted = authority.certificate();
+        String old = Files.readString(trusted);
+        authority = new Authority(directory.resolve("next"));
+        authority.create(Life.OF_AUTHORITY);
+        String next = Files.readString(authority.certificate());
+        issue("new.example");
+        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+
+        Files.writeString(trusted, old + next);
+        assertThat(loaded.reload()).isTrue();
+        assertThat(loaded.user(session, ada.cluster())).contains("ada");
+        assertThat(loaded.hasLapsed(session)).isFalse();
+
+        Files.writeString(trusted, next);
+        assertThat(loaded.reload()).isTrue();
+        assertThat(loaded.user(session, ada.cluster())).isEmpty();
+        assertThat(loaded.hasLapsed(session)).isTrue();
+        assertThat(loaded.hasLapsed(program)).isFalse();
+    }
+
+    /** What a node sees of a client with this certificate. */
+    private SSLSession sessionOf(Authority.Issued shown, NodeCertificates node) throws Exception {
+        CompletableFuture<SSLSession> session = new CompletableFuture<>();
+        NetServer server = vertx.createNetServer(new NetServerOptions()
+                        .setSsl(true)
+                        .setKeyCertOptions(node.forClients().getKeyCertOptions())
+                        .setTrustOptions(node.forClients().getTrustOptions())
+                        .setClientAuth(node.forClients().getClientAuth()))
+                .connectHandler(socket -> session.complete(socket.sslSession()))
+                .listen(0, "127.0.0.1")
+                .await();
+        ClientSSLOptions tls = node.outgoing()
+                .setKeyCertOptions(new PemKeyCertOptions()
+                        .setCertPath(shown.certificate().toString())
+                        .setKeyPath(shown.key().toString()));
+        NetClient client = vertx.createNetClient();
+        try {
+            client.connect(new ConnectOptions()
+                            .setHost("127.0.0.1")
+                            .setPort(server.actualPort())
+                            .setSsl(true)
+                            .setSslOptions(tls))
+                    .await();
+            return session.get(1, TimeUnit.MINUTES);
+        } finally {
+            client.close().await();
+            server.close().await();
+        }
     }
 
     @Test
