@@ -67,6 +67,7 @@ public final class Mount {
     private volatile @Nullable Session session;
     private volatile @Nullable Connection connection;
     private volatile boolean suspended;
+    private volatile long rootInode;
     private boolean closed;
     private CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -254,13 +255,11 @@ public final class Mount {
     public static void requireResumable(MetroonClient client, MetroonPath path, Connection connection)
             throws IOException {
         SharedState state = connection.state();
-        if (!inheritedRoot(client, path, state).isThere()) {
-            throw new IOException(path + " is no longer the directory that was mounted");
-        }
-        if (servedManyUsers(state).orElse(false)
-                && !client.blocking().accounts().caller().superuser()) {
-            throw new IOException("the mount serves all local users, which needs a superuser's token");
-        }
+        requireServable(
+                client,
+                inheritedRoot(client, path, state),
+                path,
+                servedManyUsers(state).orElse(false));
         for (long lease : Restartable.leases(state)) {
             if (client.blocking()
                                     .batch(List.of(new LeaseOperation.Renew(lease)))
@@ -271,6 +270,34 @@ public final class Mount {
                 throw new IOException("files are open with a token of another user or path", refused);
             }
         }
+    }
+
+    /**
+     * Checks that the login of another client finds the mounted directory, and is a superuser's if this mount needs that.
+     *
+     * @throws IOException if not
+     */
+    public void requireServable(MetroonClient other) throws IOException {
+        requireServable(
+                other,
+                MountedRoot.inherited(other, settings.path(), rootInode),
+                settings.path(),
+                owners.servesManyUsers());
+    }
+
+    private static void requireServable(MetroonClient client, MountedRoot root, MetroonPath path, boolean manyUsers)
+            throws IOException {
+        if (!root.isThere()) {
+            throw new IOException(path + " is no longer the directory that was mounted");
+        }
+        if (manyUsers && !client.blocking().accounts().caller().superuser()) {
+            throw new IOException("the mount serves all local users, which needs a superuser's token");
+        }
+    }
+
+    /** Tells the next process the token of this one. Does nothing unless the mount outlives this process, which serves it. */
+    public void recordToken(Optional<String> token) {
+        Optional.ofNullable(connection).ifPresent(kept -> kept.recordToken(token));
     }
 
     /** Whether a path leads this client to the directory that a connection has mounted. */
@@ -424,6 +451,7 @@ public final class Mount {
         if (servedManyUsers(state).isEmpty()) {
             state.add(SharedState.Kind.MANY_USERS, SharedState.record("", owners.servesManyUsers() ? 1 : 0));
         }
+        rootInode = root.stat().inode();
         Volume made = new Volume(
                 client,
                 settings,

@@ -206,16 +206,27 @@ public final class Accounts {
     public List<Token> tokens() {
         List<Token> tokens = new ArrayList<>();
         for (JsonNode token : listed(TOKENS, "tokens")) {
-
-            tokens.add(new Token(
-                    token.path("id").asLong(),
-                    token.path("user").asText(),
-                    StatJson.path(token, "path"),
-                    token.path("readOnly").asBoolean(),
-                    token.path("label").asText(),
-                    left(token)));
+            tokens.add(token(token));
         }
         return tokens;
+    }
+
+    /** One of the {@link #tokens}, with one request however many there are. Nodes of releases up to feature level 11 refuse it. */
+    public Optional<Token> token(long id) {
+        JsonNode page = operations.json("GET", TOKENS + (id > 1 ? "?cursor=" + (id - 1) : ""), HttpCall.NO_BODY);
+        return Optional.ofNullable(page.path("tokens").get(0))
+                .map(Accounts::token)
+                .filter(first -> first.id() == id);
+    }
+
+    private static Token token(JsonNode json) {
+        return new Token(
+                json.path("id").asLong(),
+                json.path("user").asText(),
+                StatJson.path(json, "path"),
+                json.path("readOnly").asBoolean(),
+                json.path("label").asText(),
+                left(json));
     }
 
     /** Creates a token for the user of this client. */

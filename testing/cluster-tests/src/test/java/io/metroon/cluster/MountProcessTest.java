@@ -282,6 +282,69 @@ class MountProcessTest {
                 .contains("not connected");
     }
 
+    private JsonNode newToken(String path) throws IOException {
+        return new ObjectMapper()
+                .readTree(
+                        cluster.run("token", "create", "--json", "--path", path).out());
+    }
+
+    private void replaceToken(String text, String logged) throws IOException {
+        Files.writeString(mounts.user.work().resolve("token"), text);
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.logs().contains(logged));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/renewed, --timeout=120", "/renewed-delegated, --delegate"})
+    void aMount_goesOnWithANewTokenInItsFile_ifThatHasTheSameRights(String path, String option) throws Exception {
+        cluster.run("mkdir", path);
+        JsonNode first = newToken(path);
+        Files.writeString(
+                mounts.user.work().resolve("token"), first.path("token").asText());
+        Path mounted = mounts.mount(path, "m", "--token-file", "token", option);
+        replaceToken("wrong", "keeps its token");
+        replaceToken(newToken("/").path("token").asText(), "is for changes by root at /,");
+        replaceToken(cluster.run("token", "create", "--read", "--path", path).out(), "is for reads by root");
+        mounts.sh("mkdir m/d");
+
+        try (var open = Files.newOutputStream(mounted.resolve("d/open"))) {
+            open.write('a');
+            replaceToken(newToken(path).path("token").asText(), "uses the new token");
+            cluster.run("token", "revoke", first.path("id").asText());
+            open.write('b');
+        }
+
+        mounts.sh("mkdir m/d/later; sync m");
+        assertThat(cluster.run("cat", path + "/d/open").out()).isEqualTo("ab");
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        Files.delete(mounts.user.work().resolve("token"));
+        mounts.process("m").destroyForcibly();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.logs().contains("goes on after a crash"));
+        assertThat(mounts.sh("cat m/d/open")).isEqualTo("ab");
+    }
+
+    @Test
+    void aMountWhoseTokenHasEnded_worksAgainWithTheNext() throws Exception {
+        cluster.run("mkdir", "/ended");
+        JsonNode first = newToken("/ended");
+        Path file = Files.writeString(
+                mounts.user.work().resolve("token"), first.path("token").asText());
+        mounts.mount("/ended", "m", "--token-file", "token");
+        mounts.sh("echo early > m/file");
+        cluster.run("token", "revoke", first.path("id").asText());
+        mounts.sh("! mkdir m/never");
+
+        Files.writeString(file, newToken("/ended").path("token").asText());
+
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.sh("(echo late > m/next && cat m/file m/next) 2>&1 || true")
+                        .equals("early\nlate\n"));
+    }
+
     /** JuiceFS 4739: busy programs got errors at an upgrade. */
     @ParameterizedTest
     @CsvSource({"calls, --timeout=120", "calls, --delegate", "content, --timeout=120", "content, --delegate"})

@@ -165,7 +165,12 @@ public final class ClusterOptions {
     private void login(MetroonClient.Builder builder) {
         String named = named();
         if (named.isEmpty()) {
-            token().ifPresent(builder::token);
+            Optional<String> token = token();
+            token.ifPresent(builder::token);
+            if (fixedToken.isEmpty() && !token.orElse("").isEmpty()) {
+                // A pipe can be read only once.
+                tokenFile().filter(Files::isRegularFile).ifPresent(builder::tokenFile);
+            }
         } else {
             String[] pair = credentials(named).split(":", 2);
             builder.user(pair[0], pair[1]);
@@ -211,7 +216,12 @@ public final class ClusterOptions {
                 : directory().flatMap(LocalToken::in);
     }
 
-    /** Takes the place of the token that options and variables name, unless it is empty. */
+    /** The value of {@code --token-file}, as an absolute path. */
+    public Optional<Path> tokenFile() {
+        return Optional.ofNullable(tokenFile).map(Path::toAbsolutePath);
+    }
+
+    /** Takes the place of the token that options and variables name, unless it is empty. Clients then don't follow the token's file. */
     public void useToken(Optional<String> token) {
         fixedToken = token;
     }

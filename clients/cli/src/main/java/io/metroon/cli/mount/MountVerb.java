@@ -67,9 +67,6 @@ public final class MountVerb implements Callable<Integer> {
 
     private final Terminal terminal;
 
-    /** That of the last {@link #client}. */
-    private Optional<String> token = Optional.empty();
-
     @Mixin
     private ClusterOptions cluster;
 
@@ -155,18 +152,22 @@ public final class MountVerb implements Callable<Integer> {
         String node = fuse.isAtBoot() ? cluster.awaitListener(WAIT_SECONDS) : cluster.listener();
         MountLog log = new MountLog(terminal.err(), process.log());
         try (DiskCache disk = fuse.diskCache(log::line);
-                MetroonClient client = client()) {
+                MountLogin login = connect(log)) {
+            MetroonClient client = login.client();
             if (fuse.delegates() && machine.root()) {
                 MountTable.register("metroon:" + path.encoded(), target);
             }
             Mount.Settings settings = settings(target, log, disk);
             Runnable ready = () -> tell(target, "fuse", node, "");
             if (keepers == null) {
-                process.serve(Mount.start(client, settings, log::line, fuse.traces()), () -> false, terminal, ready);
+                process.serve(
+                        login.serves(Mount.start(client, settings, log::line, fuse.traces())),
+                        () -> false,
+                        terminal,
+                        ready);
                 return 0;
             }
-            Mount mount = Mount.startKept(client, settings, log::line, fuse.traces(), target.toString());
-            mount.connection().recordToken(token);
+            Mount mount = login.serves(Mount.startKept(client, settings, log::line, fuse.traces(), target.toString()));
             keepers.deposit(mount.connection());
             try (ServerLock lock = keepers.lock()) {
                 process.serve(mount, lock::isWanted, terminal, ready);
@@ -175,7 +176,7 @@ public final class MountVerb implements Callable<Integer> {
                     mount,
                     keepers,
                     process,
-                    kept -> Mount.resume(client, settings, log::line, fuse.traces(), kept),
+                    kept -> login.serves(Mount.resume(client, settings, log::line, fuse.traces(), kept)),
                     log);
         }
         return 0;
@@ -191,20 +192,21 @@ public final class MountVerb implements Callable<Integer> {
         cluster.addEndpoints(kept.endpoints());
         String unused = cluster.awaitListener(WAIT_SECONDS);
         try (DiskCache disk = fuse.diskCacheIfPossible(log::line);
-                MetroonClient client = logIn(keepers.isServed() ? Optional.empty() : kept.token())) {
+                MountLogin login = logIn(keepers.isServed() ? Optional.empty() : kept.token(), log)) {
+            MetroonClient client = login.client();
             // A running process yields only to one that can go on.
             if (keepers.isServed()) {
                 Mount.requireResumable(client, path, kept);
             }
             Mount.Settings settings = settings(target, log, disk);
-            Resumption resumption = left -> Mount.resume(client, settings, log::line, fuse.traces(), left);
+            Resumption resumption =
+                    left -> login.serves(Mount.resume(client, settings, log::line, fuse.traces(), left));
             Mount mount;
             try (ServerLock lock = keepers.lock()) {
                 if (kept.hasEnded()) {
                     return 0;
                 }
                 mount = resumption.of(kept);
-                kept.recordToken(token);
                 process.serveInherited(mount, lock::isWanted, terminal);
             }
             standBy(mount, keepers, process, resumption, log);
@@ -238,25 +240,23 @@ public final class MountVerb implements Callable<Integer> {
     }
 
     /** After a crash the token's file may be gone or hold another one. So it counts only if the cluster refuses that of the last process. */
-    private MetroonClient logIn(Optional<String> ofLastProcess) {
+    private MountLogin logIn(Optional<String> ofLastProcess, MountLog log) {
         cluster.useToken(ofLastProcess);
-        MetroonClient client = client();
+        MountLogin login = connect(log);
         try {
-            var unused = client.blocking().accounts().caller();
-            return client;
+            var unused = login.client().blocking().accounts().caller();
+            return login;
         } catch (RuntimeException failed) {
-            client.close();
+            login.close();
             if (ofLastProcess.isPresent() && failed instanceof RefusedException) {
-                return logIn(Optional.empty());
+                return logIn(Optional.empty(), log);
             }
             throw failed;
         }
     }
 
-    private MetroonClient client() {
-        token = cluster.token();
-        cluster.useToken(token);
-        return Mount.client(cluster.builder(WAIT_SECONDS).readMode(fuse.readMode()));
+    private MountLogin connect(MountLog log) {
+        return new MountLogin(cluster, fuse.readMode(), WAIT_SECONDS, log);
     }
 
     private Mount.Settings settings(Path target, MountLog log, DiskCache disk) throws IOException {
