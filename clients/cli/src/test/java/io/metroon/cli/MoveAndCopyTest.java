@@ -55,6 +55,15 @@ class MoveAndCopyTest {
         assertThat(metroon.err()).contains("(" + code + ")").hasLineCount(1);
     }
 
+    @Test
+    void cp_ofADanglingSymlink_printsTheLink() {
+        fs.createSymlink("/link", "/gone");
+
+        done("cp -r --json /link /copy");
+
+        assertThat(metroon.out()).contains("/gone");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"mv /jan/r", "cp /jan/r", "put -", "put --append -"})
     void aTargetWithASlash_isNeverAFile(String command) {

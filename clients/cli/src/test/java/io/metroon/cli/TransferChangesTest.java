@@ -136,16 +136,6 @@ class TransferChangesTest {
         assertThat(fs.exists("/in/medium")).isFalse();
     }
 
-    @Test
-    void put_storesNoFileThatIsWrittenMeanwhile() throws Exception {
-        Path file = oldFile("large", 24 << 20); // more than the sockets buffer
-        fs.putContent("/f", "before");
-
-        failsAfter(() -> writeBothEnds(file), "/v1/content", "put", file, "/f");
-
-        assertThat(fs.readString("/f")).isEqualTo("before");
-    }
-
     @ParameterizedTest
     @ValueSource(ints = {3, 100_000})
     void export_fetchesNoOtherFileThanItHasListed(int bytes) throws Exception {

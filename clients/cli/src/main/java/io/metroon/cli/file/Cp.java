@@ -67,7 +67,7 @@ public final class Cp implements Callable<Integer> {
                 }
                 if (run.copy(source, to)) {
                     destination.arrived(source, to);
-                    print.json(json -> StatText.fill(json, client.blocking().stat(to)));
+                    print.json(json -> StatText.fill(json, client.blocking().stat(to, false)));
                 }
             });
         }

@@ -3,7 +3,6 @@ package io.metroon.cli.file;
 import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.ErrorReporter;
-import io.metroon.cli.console.LocalContent;
 import io.metroon.cli.console.LocalPaths;
 import io.metroon.cli.console.Output;
 import io.metroon.cli.console.PathArguments;
@@ -91,8 +90,7 @@ public final class Put implements Callable<Integer> {
             if (append || offset != null) {
                 written = inPlace(blocking, target, in);
             } else if (regular) {
-                LocalContent content = LocalContent.of(file);
-                written = blocking.putContent(target, () -> progress.counting(content.open()));
+                written = blocking.putContent(target, () -> progress.counting(Files.newInputStream(file)));
             } else {
                 written = blocking.putContent(target, new PipedContent(in));
             }

@@ -1,6 +1,5 @@
 package io.metroon.cli.transfer;
 
-import io.metroon.cli.console.LocalContent;
 import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
 import java.io.IOException;
@@ -72,7 +71,7 @@ record LocalEntry(
                 value(stat, "nlink", Integer.class),
                 new Id(value(stat, "dev", Long.class), value(stat, "ino", Long.class)),
                 deviceOfLinux(value(stat, "rdev", Long.class)),
-                new LocalContent(path, false, stat.get("fileKey"), size, mtime));
+                new LocalContent(path, stat.get("fileKey"), size, mtime));
     }
 
     private static <T> T value(Map<String, Object> stat, String name, Class<T> type) {

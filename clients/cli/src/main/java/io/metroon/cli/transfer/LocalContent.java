@@ -1,4 +1,4 @@
-package io.metroon.cli.console;
+package io.metroon.cli.transfer;
 
 import io.metroon.client.ContentSource;
 import java.io.FilterInputStream;
@@ -12,34 +12,19 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The content that a local file had when its attributes were read. Reading it fails if the file has been written or replaced since, as
  * far as these attributes tell.
  *
- * @param follow whether the path may end with a symlink
  * @param key the {@linkplain BasicFileAttributes#fileKey identity} of the file
  */
-public record LocalContent(
-        Path path, boolean follow, @Nullable Object key, long size, FileTime mtime) implements ContentSource {
-
-    /** The content that a path leads to now. */
-    public static LocalContent of(Path path) throws IOException {
-        return read(path, true);
-    }
-
-    private static LocalContent read(Path path, boolean follow) throws IOException {
-        BasicFileAttributes now = follow
-                ? Files.readAttributes(path, BasicFileAttributes.class)
-                : Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        return new LocalContent(path, follow, now.fileKey(), now.size(), now.lastModifiedTime());
-    }
-
+record LocalContent(Path path, @Nullable Object key, long size, FileTime mtime) implements ContentSource {
     /** Throws if the path has another file now, or the file another size or time. */
-    public void requireUnchanged() throws IOException {
-        if (!equals(read(path, follow))) {
+    void requireUnchanged() throws IOException {
+        BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        if (!equals(new LocalContent(path, now.fileKey(), now.size(), now.lastModifiedTime()))) {
             throw changed();
         }
     }
@@ -49,13 +34,13 @@ public record LocalContent(
     }
 
     /** Opens the file. The caller calls {@link #requireUnchanged} after the last read. */
-    public FileChannel channel() throws IOException {
+    FileChannel channel() throws IOException {
         requireUnchanged(); // to open a FIFO in its place would wait for a writer
-        return FileChannel.open(path, follow ? Set.of() : Set.of(LinkOption.NOFOLLOW_LINKS));
+        return FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
     }
 
     /** All bytes. Throws if there are more than so many. */
-    public byte[] bytes(int bytesMax) throws IOException {
+    byte[] bytes(int bytesMax) throws IOException {
         try (InputStream in = open()) {
             byte[] bytes = in.readNBytes(bytesMax + 1);
             if (bytes.length > bytesMax) {
