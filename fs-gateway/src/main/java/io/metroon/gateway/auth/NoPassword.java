@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
  * What the cluster stores in place of a hash for a user without a password: {@code none SECONDS}. Such a user logs in by a token, a
  * certificate or an identity provider.
  *
- * @param groupsSeconds when the provider issued the token that last set the user's groups, in seconds since 1970; 0 if none did, or it
- *     didn't tell
+ * @param groupsSeconds when the provider issued the newest token that has set the user's groups, in seconds since 1970; 0 if none
+ *     of known age did
  */
 public record NoPassword(long groupsSeconds) {
     private static final Pattern FORM = Pattern.compile("none (\\d{1,18})");

@@ -83,7 +83,10 @@ record ProvidedUsers(NamespaceService service, boolean adds, Duration timeout) {
             throw HttpErrors.unidentified(
                     "there is no user " + identity.user() + ": metroon user add " + identity.user() + " --no-password");
         }
-        long since = identity.groups() == null ? 0 : identity.issuedSeconds();
+        // A token of unknown age leaves the time as it is, or an old token could bring its groups back.
+        NoPassword stored = before == null ? null : NoPassword.of(before);
+        long since = Math.max(
+                stored == null ? 0 : stored.groupsSeconds(), identity.groups() == null ? 0 : identity.issuedSeconds());
         Command command = new Command.Account(new AccountChange.PutUser(
                 identity.user(), before == null, identity.groups(), new NoPassword(since).stored()));
         NamespaceService system = service.as(new Caller(Caller.ROOT, List.of()));

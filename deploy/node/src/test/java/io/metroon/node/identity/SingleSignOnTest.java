@@ -144,11 +144,21 @@ class SingleSignOnTest {
     void aTokenOfUnknownAge_setsTheGroups_andHoldsUpNoOther() throws Exception {
         addRoot();
         add("ada", "null");
-        assertThat(groups("ada", 0, "wheel")).isEqualTo("[\"wheel\"]");
+        assertThat(groups("ada", 60, "wheel")).isEqualTo("[\"wheel\"]");
 
         assertThat(groupsWithoutIssueTime(JsonObject.of(), "staff")).isEqualTo("[\"staff\"]");
         assertThat(groupsWithoutIssueTime(JsonObject.of("nbf", -1), "guests")).isEqualTo("[\"guests\"]");
         assertThat(groups("ada", 10, "staff")).isEqualTo("[\"staff\"]");
+    }
+
+    @Test
+    void aTokenOfUnknownAge_letsNoOldTokenRestoreItsGroups() throws Exception {
+        addRoot();
+        add("ada", "null");
+        assertThat(groups("ada", 0, "staff")).isEqualTo("[\"staff\"]");
+        assertThat(groupsWithoutIssueTime(JsonObject.of(), "guests")).isEqualTo("[\"guests\"]");
+
+        assertThat(groups("ada", 60, "wheel")).isEqualTo("[\"guests\"]");
     }
 
     @Test
