@@ -3,7 +3,6 @@ package io.metroon.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.certificates.Authority;
 import io.metroon.certificates.Subject;
 import io.metroon.cli.console.ExitCode;
@@ -19,16 +18,13 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ServerSSLOptions;
-import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -350,62 +346,6 @@ class GatewayCommandsTest {
             assertThat(unread.exitValue()).isZero();
         } finally {
             unread.destroyForcibly();
-        }
-    }
-
-    private String addRoot() {
-        gateway.service.raiseLevel();
-        assertThat(gateway.sendJson("POST", "/v1/users", "{\"name\":\"root\",\"password\":\"long enough\"}")
-                        .status())
-                .isEqualTo(201);
-        return "Basic " + Base64.getEncoder().encodeToString("root:long enough".getBytes(StandardCharsets.UTF_8));
-    }
-
-    private JsonNode newToken(String login) {
-        return gateway.sendJson("POST", "/v1/tokens", "{}", "Authorization", login)
-                .json();
-    }
-
-    @Test
-    void aLongCommand_goesOnWithTheNewTokenInItsFile() throws Exception {
-        String root = addRoot();
-        JsonNode first = newToken(root);
-        Path file = Files.writeString(home.resolve("token"), first.path("token").asText());
-        Process watch = process(environment(), "watch", "--after", "0", "--token-file", file.toString());
-        try {
-            BufferedReader out = watch.inputReader();
-            gateway.send("PUT", "/v1/fs/early", "Authorization", root);
-            assertThat(CompletableFuture.supplyAsync(() -> out.lines().anyMatch(line -> line.endsWith("/early"))))
-                    .succeedsWithin(Duration.ofMinutes(1))
-                    .isEqualTo(true);
-
-            Files.writeString(file, newToken(root).path("token").asText());
-            assertThat(gateway.send("DELETE", "/v1/tokens/" + first.path("id").asText(), "Authorization", root)
-                            .status())
-                    .isEqualTo(204);
-            gateway.send("PUT", "/v1/fs/late", "Authorization", root);
-
-            assertThat(CompletableFuture.supplyAsync(() -> out.lines().anyMatch(line -> line.endsWith("/late"))))
-                    .succeedsWithin(Duration.ofMinutes(1))
-                    .isEqualTo(true);
-        } finally {
-            watch.destroyForcibly();
-        }
-    }
-
-    @Test
-    void aTokenFile_mayBeAPipe() throws Exception {
-        String token = newToken(addRoot()).path("token").asText();
-        Process list = process(environment(), "ls", "/", "--token-file", "/dev/stdin");
-        try {
-            try (OutputStream in = list.getOutputStream()) {
-                in.write(token.getBytes(StandardCharsets.UTF_8));
-            }
-
-            assertThat(list.waitFor(1, TimeUnit.MINUTES)).isTrue();
-            assertThat(list.exitValue()).isZero();
-        } finally {
-            list.destroyForcibly();
         }
     }
 

@@ -306,6 +306,8 @@ class MountProcessTest {
         replaceToken("wrong", "keeps its token");
         replaceToken(newToken("/").path("token").asText(), "is for changes by root at /,");
         replaceToken(cluster.run("token", "create", "--read", "--path", path).out(), "is for reads by root");
+        replaceToken(
+                cluster.run("token", "create", "--ttl", "1h", "--path", path).out(), "ends before");
         mounts.sh("mkdir m/d");
 
         try (var open = Files.newOutputStream(mounted.resolve("d/open"))) {
@@ -337,7 +339,10 @@ class MountProcessTest {
         cluster.run("token", "revoke", first.path("id").asText());
         mounts.sh("! mkdir m/never");
 
-        Files.writeString(file, newToken("/ended").path("token").asText());
+        Files.writeString(
+                file,
+                cluster.run("token", "create", "--ttl", "1h", "--path", "/ended")
+                        .out());
 
         Awaitility.await()
                 .atMost(Duration.ofMinutes(1))

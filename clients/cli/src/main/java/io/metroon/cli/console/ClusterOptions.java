@@ -165,12 +165,7 @@ public final class ClusterOptions {
     private void login(MetroonClient.Builder builder) {
         String named = named();
         if (named.isEmpty()) {
-            Optional<String> token = token();
-            token.ifPresent(builder::token);
-            if (fixedToken.isEmpty() && !token.orElse("").isEmpty()) {
-                // A pipe can be read only once.
-                tokenFile().filter(Files::isRegularFile).ifPresent(builder::tokenFile);
-            }
+            token().ifPresent(builder::token);
         } else {
             String[] pair = credentials(named).split(":", 2);
             builder.user(pair[0], pair[1]);
@@ -221,7 +216,7 @@ public final class ClusterOptions {
         return Optional.ofNullable(tokenFile).map(Path::toAbsolutePath);
     }
 
-    /** Takes the place of the token that options and variables name, unless it is empty. Clients then don't follow the token's file. */
+    /** Takes the place of the token that options and variables name, unless it is empty. */
     public void useToken(Optional<String> token) {
         fixedToken = token;
     }

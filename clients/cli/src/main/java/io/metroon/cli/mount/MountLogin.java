@@ -12,6 +12,8 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -50,17 +52,30 @@ final class MountLogin implements AutoCloseable {
         static Optional<Rights> of(MetroonClient client, String token) {
             Accounts accounts = client.blocking().accounts();
             String user = accounts.caller().user().map(Accounts.User::name).orElse("");
-            Matcher own = OF_CLUSTER.matcher(token);
-            if (user.isEmpty() || !own.matches()) {
+            if (user.isEmpty() || !OF_CLUSTER.matcher(token).matches()) {
                 return Optional.of(new Rights(user, MetroonPath.ROOT, false));
             }
-            return accounts.token(Long.parseLong(own.group(1)))
-                    .map(listed -> new Rights(user, listed.path(), listed.readOnly()));
+            return listed(client, token).map(listed -> new Rights(user, listed.path(), listed.readOnly()));
         }
 
         @Override
         public String toString() {
             return (readOnly ? "reads" : "changes") + " by " + (user.isEmpty() ? "anybody" : user) + " at " + path;
+        }
+    }
+
+    /** What the cluster tells a client of its own token; empty if that is not the cluster's. */
+    private static Optional<Accounts.Token> listed(MetroonClient client, String token) {
+        Matcher own = OF_CLUSTER.matcher(token);
+        return own.matches() ? client.blocking().accounts().token(Long.parseLong(own.group(1))) : Optional.empty();
+    }
+
+    /** How long a client's token is still valid; empty if the cluster doesn't tell. */
+    private static Optional<Duration> left(MetroonClient client, String token) {
+        try {
+            return listed(client, token).map(listed -> listed.left().orElse(ChronoUnit.FOREVER.getDuration()));
+        } catch (RefusedException ended) {
+            return Optional.empty();
         }
     }
 
@@ -188,6 +203,11 @@ final class MountLogin implements AutoCloseable {
                     throw new IOException("it is for " + offered + ", not for " + needed);
                 }
                 served.requireServable(other);
+                // The file may have been reused for the token of a short job.
+                Duration present = left(client, token.orElse("")).orElse(Duration.ZERO);
+                if (left(other, next).orElse(present).compareTo(present) < 0) {
+                    throw new IOException("it ends before the present one");
+                }
             }
         }
     }

@@ -142,8 +142,6 @@ public final class ChartCommand extends LocalCommand {
         @Override
         void run(Kubernetes api, Release release, Output out)
                 throws IOException, LocalClusterException, InterruptedException {
-            // The builders also try other tokens, which that of a followed file would come before.
-            cluster.useToken(cluster.token());
             String login = UUID.nameUUIDFromBytes(cluster.token().orElse("").getBytes(StandardCharsets.UTF_8))
                     .toString();
             while (true) {
