@@ -6,7 +6,6 @@ import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.HttpErrors.Status;
-import io.metroon.gateway.http.Preconditions;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
@@ -110,28 +109,12 @@ final class TreeCopy {
      */
     private Future<RevisionedReply> first(Command copy, RevisionedReply checked) {
         if (checked.reply() instanceof Refusal) {
-            return firstAnswerOr(checked, copy);
+            return Requests.firstAnswerOr(call, checked, copy);
         }
         Command command = checked.reply() instanceof Reply.Stated
                 ? new Command.Transaction(List.of(new Command.Delete(to, true, false, Condition.NONE), copy))
                 : copy;
         return call.execute(command, Buffer.buffer(), guard);
-    }
-
-    /**
-     * An earlier attempt may have had another answer, and a later one must get this one. So the key goes to the log with a guard
-     * within a transaction, which every feature level refuses with EINVAL: a 403, like each refusal by the check.
-     */
-    private Future<RevisionedReply> firstAnswerOr(RevisionedReply refused, Command copy) {
-        if (!call.headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
-            return Future.succeededFuture(refused);
-        }
-        Command invalid = new Command.Transaction(
-                List.of(Preconditions.guard(from, Preconditions.NEVER).around(copy)));
-        return call.execute(invalid, Buffer.buffer())
-                .map(answer -> answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EINVAL
-                        ? new RevisionedReply(answer.revision(), refused.reply(), answer.replayed())
-                        : answer);
     }
 
     /** Leaves the reply to the copy of those to a transaction. */

@@ -12,6 +12,7 @@ import io.metroon.namespace.Command.RenameMode;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -19,9 +20,12 @@ import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** MKCOL, DELETE, MOVE, and the checks of COPY. */
 final class TreeMethods {
@@ -57,11 +61,11 @@ final class TreeMethods {
     static Future<Response> delete(Exchange call) {
         Target target = PathDecoder.decode(call.tail());
         boolean infinite = Depth.of(call.headers()) == Depth.INFINITY;
-        Command command = new Command.Delete(target.path(), infinite, target.mustBeDirectory(), Condition.NONE);
         Guard guard = Requests.guard(call, target.path());
         return call.requireNoBody()
                 .compose(none -> infinite ? Future.succeededFuture() : requireNoCollection(call, target))
-                .compose(none -> call.execute(command, NO_BODY, guard))
+                .compose(none -> deletion(call, target, infinite))
+                .compose(command -> call.execute(command, NO_BODY, guard))
                 .map(answer -> {
                     if (isLockedBelow(answer, target.path())) {
                         return lockedBelow(answer);
@@ -69,6 +73,37 @@ final class TreeMethods {
                     DavRefusals.found(answer);
                     return Response.empty(Response.NO_CONTENT).at(answer);
                 });
+    }
+
+    /** A link to a collection is listed with a trailing slash, which the command allows only for a directory itself. */
+    private static Future<Command> deletion(Exchange call, Target target, boolean infinite) {
+        FilePath path = target.path();
+        Command asNamed = new Command.Delete(path, infinite, target.mustBeDirectory(), Condition.NONE);
+        if (!target.mustBeDirectory()) {
+            return Future.succeededFuture(asNamed);
+        }
+        return linkAt(call, path).compose(link -> {
+            if (link.isEmpty()) {
+                return Future.succeededFuture(asNamed);
+            }
+            Condition.Tag same =
+                    new Condition.Tag(link.get().inode(), link.get().version(), false);
+            Command ofLink = new Command.Delete(path, false, false, new Condition(List.of(same), null));
+            return current(call, new Query.GetStat(path, true, true))
+                    .map(answer -> answer.reply() instanceof Reply.Stated ? ofLink : asNamed);
+        });
+    }
+
+    private static Future<Optional<Stat>> linkAt(Exchange call, FilePath path) {
+        return current(call, new Query.GetStat(path, false, false))
+                .map(answer -> answer.reply() instanceof Reply.Stated found
+                                && found.stat().type() == EntryType.SYMLINK
+                        ? Optional.of(found.stat())
+                        : Optional.empty());
+    }
+
+    private static Future<RevisionedReply> current(Exchange call, Query query) {
+        return call.query(query, new ReadMode.Linearizable(), call.timeout());
     }
 
     /**
@@ -110,8 +145,38 @@ final class TreeMethods {
         Command command = new Command.Rename(from.path(), to, mode, null, null);
         return call.requireNoBody()
                 .compose(none -> infinite ? Future.succeededFuture() : requireNoCollection(call, from))
-                .compose(none -> call.execute(command, NO_BODY, guard))
+                .compose(none -> overwrite ? replacesItsTarget(call, from.path(), to) : Future.succeededFuture(false))
+                .compose(replaces -> replaces
+                        ? Requests.firstAnswerOr(call, overItsTarget(call, to), command)
+                        : call.execute(command, NO_BODY, guard))
                 .map(answer -> moved(answer, from.path(), overwrite));
+    }
+
+    /** Whether a symlink would replace its target, or a directory that holds that. A rename allows it, but here the link appears as its target. */
+    private static Future<Boolean> replacesItsTarget(Exchange call, FilePath from, FilePath to) {
+        return linkAt(call, from).compose(link -> {
+            if (link.isEmpty()) {
+                return Future.succeededFuture(false);
+            }
+            return current(call, new Query.CheckCopy(from, to, true, false))
+                    .compose(checked -> checked.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EINVAL
+                            ? Future.succeededFuture(true)
+                            : leadsTo(call, from, to));
+        });
+    }
+
+    private static Future<Boolean> leadsTo(Exchange call, FilePath link, FilePath entry) {
+        return current(call, new Query.GetStat(link, true, false))
+                .compose(followed -> current(call, new Query.GetStat(entry, false, false))
+                        .map(named -> followed.reply() instanceof Reply.Stated target
+                                && named.reply() instanceof Reply.Stated other
+                                && !target.stat().linkedIntoSnapshot()
+                                && target.stat().inode() == other.stat().inode()));
+    }
+
+    private static RevisionedReply overItsTarget(Exchange call, FilePath to) {
+        Refusal refusal = new Refusal(ErrorCode.EINVAL, to + ": a symlink does not replace what it leads to", to);
+        return new RevisionedReply(call.service().revision(), refusal, false);
     }
 
     private static Response moved(RevisionedReply answer, FilePath from, boolean overwrite) {

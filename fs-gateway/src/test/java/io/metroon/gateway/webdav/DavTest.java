@@ -349,6 +349,59 @@ final class DavTest {
         assertThat(status).isEqualTo(403);
     }
 
+    @ParameterizedTest
+    @CsvSource({"d/f, /d/f", "d/f, /d", "d, /d/", "alias/f, /d/f", "d/f, /alias/f"})
+    void move_ofASymlinkOverItsTarget_orOverWhatHoldsThat_isRefused(String target, String to) {
+        dav("MKCOL", "/d");
+        put("/d/f", "hello");
+        metroon.send("PUT", "/v1/fs/alias?type=symlink&target=d");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=" + target);
+
+        assertThat(dav("MOVE", "/link", "Destination", "/dav" + to).status()).isEqualTo(403);
+
+        assertThat(dav("GET", "/d/f").text()).isEqualTo("hello");
+        assertThat(dav("MOVE", "/link", "Destination", "/dav" + to, "Overwrite", "F")
+                        .status())
+                .isEqualTo(412);
+        assertThat(dav("MOVE", "/link", "Destination", "/dav/alias").status()).isEqualTo(204);
+    }
+
+    @Test
+    void move_ofASymlink_getsItsFirstAnswerAgain_whereverTheLinkNowLeads() {
+        put("/f", "hello");
+        put("/g", "other");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=f");
+        String[] refused = {"Destination", "/dav/f", "Idempotency-Key", "refused"};
+        assertThat(dav("MOVE", "/link", refused).status()).isEqualTo(403);
+        String[] moved = {"Destination", "/dav/h", "Idempotency-Key", "moved"};
+        assertThat(dav("MOVE", "/link", moved).status()).isEqualTo(201);
+        dav("MOVE", "/g", "Destination", "/dav/h");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=h");
+
+        assertThat(dav("MOVE", "/link", moved).status()).isEqualTo(201);
+        assertThat(dav("MOVE", "/link", refused).status()).isEqualTo(403);
+        assertThat(dav("GET", "/f").text()).isEqualTo("hello");
+    }
+
+    @Test
+    void aLinkToACollection_isMovedAndDeletedAtItsListedUrl_andTheCollectionStays() {
+        dav("MKCOL", "/d");
+        put("/d/f", "hello");
+        metroon.send("PUT", "/v1/fs/link?type=symlink&target=d");
+        metroon.send("PUT", "/v1/fs/file?type=symlink&target=d/f");
+
+        assertThat(dav("MOVE", "/link/", "Destination", "/dav/moved/").status()).isEqualTo(201);
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertThat(dav("DELETE", "/moved/", "Idempotency-Key", "k").status())
+                    .isEqualTo(204);
+        }
+
+        assertThat(dav("HEAD", "/moved").status()).isEqualTo(404);
+        assertThat(dav("DELETE", "/file/").status()).isEqualTo(404);
+        assertThat(dav("DELETE", "/d/f/").status()).isEqualTo(404);
+        assertThat(dav("GET", "/file").text()).isEqualTo("hello");
+    }
+
     @Test
     void copy_fromASnapshotIntoItsDirectory_andOverALinkToItsSource_isAllowed() {
         metroon.service.raiseLevel();
