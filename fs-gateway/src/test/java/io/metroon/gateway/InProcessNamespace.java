@@ -44,6 +44,8 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     private final AtomicReference<@Nullable IdempotencyKey> lastKey = new AtomicReference<>();
     private final AtomicReference<@Nullable Command> interloper = new AtomicReference<>();
     private final AtomicInteger interloperAt = new AtomicInteger();
+    private volatile int outageAt;
+    private volatile ServiceException.@Nullable Kind comingOutage;
     private volatile boolean waiting;
     private volatile boolean lagsInAccounts;
     private final AtomicInteger linearizableReads = new AtomicInteger();
@@ -60,13 +62,19 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
         outage.set(kind);
     }
 
+    /** All requests fail in this way, beginning with the nth command from now. */
+    public void failFrom(int nth, ServiceException.Kind kind) {
+        comingOutage = kind;
+        outageAt = commands.get() + nth;
+    }
+
     /** So many commands take effect, and have an unknown outcome. */
     public void loseAnswers(int count) {
         answersToLose.set(count);
     }
 
     /** Executes another client's command right before the next one. */
-    void precede(Command command) {
+    public void precede(Command command) {
         precede(1, command);
     }
 
@@ -121,6 +129,9 @@ public final class InProcessNamespace implements NamespaceService, AutoCloseable
     CompletionStage<RevisionedReply> append(Command command, @Nullable IdempotencyKey key, Duration wait) {
         lastKey.set(key);
         Command earlier = commands.incrementAndGet() >= interloperAt.get() ? interloper.getAndSet(null) : null;
+        if (commands.get() == outageAt) {
+            fail(comingOutage);
+        }
         byte[] bytes = CommandCodec.encode(command, key);
         return decide(wait, () -> {
             if (earlier != null) {

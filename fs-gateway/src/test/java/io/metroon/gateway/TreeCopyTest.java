@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -170,6 +171,64 @@ final class TreeCopyTest {
                 .isEqualTo(201);
 
         assertThat(metroon.service.linearizableReads() - before).isEqualTo(1);
+    }
+
+    /** Makes {@code /d} and its two subdirectories read-only. Returns the login of a user. */
+    private String readOnlyTree() {
+        metroon.send("MKCOL", "/dav/d/then");
+        metroon.send("PUT", "/dav/d/then/g");
+        metroon.send("PUT", "/dav/d/z");
+        String ada = userWith("0555", "/d");
+        metroon.sendJson("PATCH", "/v1/fs/d/sub", "{\"mode\":\"0055\"}", "Authorization", basic("root"));
+        metroon.sendJson("PATCH", "/v1/fs/d/then", "{\"mode\":\"0505\"}", "Authorization", basic("root"));
+        return ada;
+    }
+
+    private void assertThatTheReadOnlyTreeIsCopied() {
+        assertThat(List.of("", "/sub", "/sub/f", "/then", "/then/g", "/z"))
+                .map(path -> metroon.send("GET", "/v1/fs/c" + path, "Authorization", basic("root"))
+                        .json()
+                        .path("mode")
+                        .asText())
+                .containsExactly("0555", "0055", "0644", "0505", "0644", "0644");
+    }
+
+    @Test
+    void readOnlyDirectories_areCopiedWithTheirMembers_andKeepTheirModes() {
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c", "Authorization", readOnlyTree());
+
+        assertThat(copy.status()).as(copy.text()).isEqualTo(201);
+        assertThatTheReadOnlyTreeIsCopied();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {2, 4, 5, 6})
+    void aRetry_completesACopyOfReadOnlyDirectories(int step) {
+        String[] headers = {"Destination", "/dav/c", "Idempotency-Key", "k", "Authorization", readOnlyTree()};
+        metroon.service.failFrom(step, ServiceException.Kind.UNAVAILABLE);
+        assertThat(metroon.send("COPY", "/dav/d", headers).text()).contains(">same-key<");
+        metroon.service.fail(null);
+
+        assertThat(metroon.send("COPY", "/dav/d", headers).status()).isEqualTo(201);
+        assertThatTheReadOnlyTreeIsCopied();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "1, UNAVAILABLE, 503, later",
+        "2, UNAVAILABLE, 504, no",
+        "2, NO_SPACE, 504, no",
+        "3, OVERLOADED, 504, no"
+    })
+    void aFailure_saysThatNothingHappened_onlyBeforeTheFirstChange(
+            int step, ServiceException.Kind kind, int status, String retry) {
+        metroon.send("MKCOL", "/dav/c");
+        metroon.service.failFrom(step, kind);
+
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", "/dav/c");
+
+        assertThat(copy.status()).isEqualTo(status);
+        assertThat(copy.text()).contains(">" + retry + "<");
     }
 
     // ---- retries ----

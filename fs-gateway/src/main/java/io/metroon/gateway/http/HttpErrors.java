@@ -263,6 +263,17 @@ public final class HttpErrors {
         return new ProblemException(problem(504, "ETIMEDOUT", detail, Retry.NO));
     }
 
+    /**
+     * A failure of a request that has changed something already, and so must not say that nothing happened.
+     *
+     * @param done what has happened
+     * @param keyed whether a retry with the request's idempotency key does the rest
+     */
+    public static ProblemException partlyDone(String done, Throwable failure, boolean keyed) {
+        return new ProblemException(
+                problem(504, "ETIMEDOUT", done + ": " + of(failure).detail(), keyed ? Retry.SAME_KEY : Retry.NO));
+    }
+
     /** A feature of a protocol that Metroon doesn't support. */
     public static ProblemException unsupported(String detail) {
         return refused(400, UNSUPPORTED, detail);

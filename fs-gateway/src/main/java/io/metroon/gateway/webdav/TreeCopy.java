@@ -17,6 +17,7 @@ import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -24,7 +25,9 @@ import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +45,7 @@ final class TreeCopy {
     // So a batch copies at most this many times the largest inline content.
     private static final int BATCH_ENTRIES = 32;
     private static final int FAILURES_MAX = 100;
+    private static final int OWNER_RIGHTS = 0700;
     private static final Set<ErrorCode> MISSING = Set.of(ErrorCode.ENOENT, ErrorCode.ENOTDIR, ErrorCode.ESTALE);
 
     private final Exchange call;
@@ -100,7 +104,10 @@ final class TreeCopy {
         Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
                 ? new Members(stated.stat(), answer).copyFrom(source)
                 : Future.succeededFuture();
-        return below.map(done -> result(replaced).at(answer));
+        boolean keyed = call.headers().contains(HeaderNames.IDEMPOTENCY_KEY);
+        return below.recover(failure -> Future.failedFuture(
+                        HttpErrors.partlyDone(to + " is made or replaced, but may lack entries", failure, keyed)))
+                .map(done -> result(replaced).at(answer));
     }
 
     /**
@@ -124,16 +131,24 @@ final class TreeCopy {
                 : answer;
     }
 
+    /** The copy of a directory that has all rights for its owner while it is filled, and this mode afterwards. */
+    private record Opened(FilePath source, long inode, int mode) {}
+
     /** Copies the entries below the source, into the directory that the first command has made. */
     private final class Members {
         private final Stat made;
         private final @Nullable Anchor anchor;
         private final TreeWalk walk;
         private final boolean resumed;
+        /** The deepest first. Each is within the next. */
+        private final Deque<Opened> opened = new ArrayDeque<>();
+
+        private long revision;
 
         Members(Stat made, RevisionedReply first) {
             this.made = made;
             resumed = first.replayed();
+            revision = first.revision();
             // Another directory may take the name of the destination.
             anchor = call.has(Feature.POSIX) ? new Anchor.Inode(to.names().size(), made.inode()) : null;
             walk = new TreeWalk(call, DavRefusals::found, from, true, first.revision())
@@ -144,8 +159,10 @@ final class TreeCopy {
         }
 
         Future<Void> copyFrom(OptionalLong source) {
-            return AsyncLoop.whileTrue(() -> walk.next().compose(this::copy))
-                    .compose(walked -> sourceInode(new ReadMode.Linearizable()))
+            return open(from, made)
+                    .compose(none -> AsyncLoop.whileTrue(() -> walk.next().compose(this::copy)))
+                    .compose(walked -> closeAllButAbove(from))
+                    .compose(closed -> sourceInode(new ReadMode.Linearizable()))
                     .map(now -> {
                         if (!now.equals(source)) {
                             failures.putIfAbsent(
@@ -163,12 +180,59 @@ final class TreeCopy {
             if (slice.isEmpty() || failures.containsKey(to)) {
                 return Future.succeededFuture(false);
             }
-            Future<Void> all = Future.succeededFuture();
+            Future<Void> all = closeAllButAbove(slice.get(0).path());
             for (int first = 0; first < slice.size(); first += BATCH_ENTRIES) {
                 List<TreeWalk.Entry> part = slice.subList(first, Math.min(first + BATCH_ENTRIES, slice.size()));
                 all = all.compose(done -> batch(part));
             }
-            return all.map(true);
+            // Only the last entry of a slice can be a directory.
+            TreeWalk.Entry last = slice.get(slice.size() - 1);
+            return all.compose(done -> open(last.path(), last.stat())).map(true);
+        }
+
+        /** Lets the user fill the copy of a directory that its owner may not change. An earlier attempt may have left it open or closed. */
+        private Future<Void> open(FilePath source, Stat original) {
+            int rights = original.mode() & OWNER_RIGHTS;
+            if (original.type() != EntryType.DIRECTORY
+                    || rights == OWNER_RIGHTS
+                    || call.user().isEmpty()) {
+                return Future.succeededFuture();
+            }
+            Query copy = new Query.GetStat(moved(source).with(anchor), false, true);
+            return call.query(copy, new ReadMode.AtLeast(revision), call.timeout())
+                    .compose(answer -> {
+                        if (!(answer.reply() instanceof Reply.Stated found)) {
+                            return Future.succeededFuture();
+                        }
+                        int mode = found.stat().mode() | OWNER_RIGHTS;
+                        Opened directory = new Opened(source, found.stat().inode(), (mode & ~OWNER_RIGHTS) | rights);
+                        opened.push(directory);
+                        return setMode(directory, mode);
+                    });
+        }
+
+        private Future<Void> closeAllButAbove(FilePath source) {
+            return AsyncLoop.whileTrue(() -> {
+                if (opened.isEmpty()
+                        || TreeMethods.isWithin(source, opened.element().source())) {
+                    return Future.succeededFuture(false);
+                }
+                Opened filled = opened.pop();
+                return setMode(filled, filled.mode()).map(true);
+            });
+        }
+
+        private Future<Void> setMode(Opened directory, int mode) {
+            FilePath copy = moved(directory.source());
+            Anchor same = anchor == null ? null : new Anchor.Inode(copy.names().size(), directory.inode());
+            Attributes attributes = new Attributes(mode, null, null, null, null, null, Map.of(), null);
+            Command set = new Command.SetAttributes(copy.with(same), false, true, attributes, Condition.NONE);
+            return call.executeNext(set, guard).map(answer -> {
+                if (answer.reply() instanceof Refusal refusal) {
+                    note(directory.source(), refusal);
+                }
+                return null;
+            });
         }
 
         private Future<Void> batch(List<TreeWalk.Entry> part) {
@@ -178,6 +242,7 @@ final class TreeCopy {
                         new Command.Copy(met.path(), false, moved(met.path()).with(anchor), false), null));
             }
             return call.executeNext(new Command.Batch(items), guard).map(answer -> {
+                revision = answer.revision();
                 List<Reply.Result> results = ((Reply.Results) DavRefusals.made(answer)).items();
                 for (int i = 0; i < results.size(); i++) {
                     if (results.get(i).reply() instanceof Refusal refusal && isFailure(part.get(i), refusal)) {
