@@ -84,6 +84,9 @@ public final class Exchange {
     private final Optional<Caller> caller;
     private final long loginUntilMillis;
     private final Guard settled;
+    /** The entry that {@code If-Match} is about, if it was missing at the check and the request would not make it. */
+    private final @Nullable FilePath missing;
+
     private @Nullable QueryParameters parameters;
 
     public Exchange(
@@ -110,9 +113,10 @@ public final class Exchange {
         this.loginUntilMillis = loginUntilMillis;
         this.caller = caller;
         settled = Guard.NONE;
+        missing = null;
     }
 
-    private Exchange(Exchange exchange, Guard settled) {
+    private Exchange(Exchange exchange, Guard settled, @Nullable FilePath missing) {
         request = exchange.request;
         sender = exchange.sender;
         permit = exchange.permit;
@@ -125,6 +129,7 @@ public final class Exchange {
         loginUntilMillis = exchange.loginUntilMillis;
         caller = exchange.caller;
         this.settled = settled;
+        this.missing = missing;
     }
 
     /** This request with the rights of a user who became known only after its head, in a namespace that has no caller yet. */
@@ -423,6 +428,13 @@ public final class Exchange {
     }
 
     private Command guarded(Command command, Guard guard) {
+        if (missing != null) {
+            // Always refused, also on a low disk: as missing (RFC 9110, 13.2.1), or for its condition if something has
+            // the name.
+            // An idempotency key still gets its first answer.
+            Command never = new Command.Delete(missing, false, false, Preconditions.NEVER);
+            return guard.with(RequestHeaders.lockTokens(headers())).around(never);
+        }
         Guard stated = Preconditions.both(guard, settled, has(Feature.JOINT_CONDITIONS));
         return stated.with(RequestHeaders.lockTokens(headers())).around(command);
     }
@@ -438,7 +450,7 @@ public final class Exchange {
         Preconditions conditions = Preconditions.of(headers(), content).ofChange();
         return conditions.unmodifiedSince() == null
                 ? Future.succeededFuture(conditions.tags())
-                : settle(conditions, path, follow);
+                : current(path, follow).map(current -> settle(conditions, path, current));
     }
 
     /**
@@ -450,31 +462,31 @@ public final class Exchange {
      */
     public Future<Exchange> conditional(FilePath path, boolean content) {
         Preconditions conditions = Preconditions.of(headers(), content).ofChange();
-        return conditions.alwaysHold()
-                ? Future.succeededFuture(this)
-                : settle(conditions, path, true)
-                        .map(condition -> new Exchange(this, Preconditions.guard(path, condition)));
+        if (conditions.alwaysHold()) {
+            return Future.succeededFuture(this);
+        }
+        return current(path, true)
+                .map(current -> current == null && conditions.tags().ifMatch() != null && !MAKING.contains(method())
+                        ? new Exchange(this, Preconditions.guard(path, Preconditions.NEVER), path)
+                        : new Exchange(this, Preconditions.guard(path, settle(conditions, path, current)), null));
     }
 
-    private Future<Condition> settle(Preconditions conditions, FilePath path, boolean follow) {
+    private Future<@Nullable Stat> current(FilePath path, boolean follow) {
         if (RequestBody.isPending(request)) {
             RequestBody.pause(request);
         }
         return query(new Query.GetStat(path, follow, false), new ReadMode.Linearizable(), timeout())
-                .map(answer -> {
-                    Stat current = answer.reply() instanceof Reply.Stated found ? found.stat() : null;
-                    // If the entry is missing, the command itself fails, unless it creates the entry.
-                    Condition condition = current == null && !MAKING.contains(method())
-                            ? Condition.NONE
-                            : conditions.settled(current);
-                    // With an idempotency key the command still goes to the log, which may know
-                    // it and repeat its first answer.
-                    if (condition.equals(Preconditions.NEVER) && !headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
-                        throw HttpErrors.preconditionFailed(
-                                path + " has changed, or is not in the state that the request expects");
-                    }
-                    return condition;
-                });
+                .map(answer -> answer.reply() instanceof Reply.Stated found ? found.stat() : null);
+    }
+
+    private Condition settle(Preconditions conditions, FilePath path, @Nullable Stat current) {
+        Condition condition = conditions.settled(current);
+        // With an idempotency key the command still goes to the log, which may know
+        // it and repeat its first answer.
+        if (condition.equals(Preconditions.NEVER) && !headers().contains(HeaderNames.IDEMPOTENCY_KEY)) {
+            throw HttpErrors.preconditionFailed(path + " has changed, or is not in the state that the request expects");
+        }
+        return condition;
     }
 
     /**

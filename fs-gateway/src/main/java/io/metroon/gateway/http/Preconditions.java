@@ -192,12 +192,11 @@ public record Preconditions(
         return evaluate(current) == Outcome.PROCEED ? new Condition(List.of(tag(current, content)), null) : NEVER;
     }
 
-    /** Turns such a condition into a guard. A missing entry is left to the command. */
+    /** Turns such a condition into a guard. That for a missing entry always holds without {@code Feature.ABSENCE_GUARDS}. */
     public static Guard guard(FilePath path, Condition settled) {
         List<Tag> state = settled.ifMatch();
-        return state == null
-                ? Guard.NONE
-                : new Guard(List.of(), List.of(new Alternative(path, List.of(new Term(false, null, state.get(0))))));
+        Term term = state == null ? new Term(true, null, Tag.ANY) : new Term(false, null, state.get(0));
+        return new Guard(List.of(), List.of(new Alternative(path, List.of(term))));
     }
 
     /**

@@ -90,7 +90,8 @@ final class CreateOperation {
         Exchange call = request.call();
         int asked = Objects.requireNonNullElse(request.mode(), FILE_MODE);
         ReadStream<Buffer> bytes = call.bytes();
-        // The guard of the exchange can't require that the file is still missing after the upload.
+        // Below feature level 14, the guard of the exchange can't require that the file is still missing after the
+        // upload.
         Future<Condition> condition = overwrite ? call.condition(path, true, true) : Future.succeededFuture(ABSENT);
         return condition.compose(stated -> write(call.contentWrite(path, stated), asked, bytes));
     }

@@ -2,6 +2,7 @@ package io.metroon.gateway.webhdfs;
 
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
@@ -98,6 +99,12 @@ final class TreeOperations {
                         ? deleteInParts(request, freesQuota, answer)
                         : Future.succeededFuture(answer));
         return deleted.map(answer -> {
+            if (answer.reply() instanceof Refusal refusal
+                    && refusal.code() == ErrorCode.ECONDITION
+                    && request.path().equals(refusal.path())) {
+                // Only a header gives a delete a condition.
+                throw HttpErrors.preconditionFailed(refusal.detail());
+            }
             boolean absent = LargeDelete.isGone(answer.reply());
             if (!absent) {
                 HdfsResponses.found(answer);

@@ -139,6 +139,8 @@ public enum Feature {
     RECORDED_ARCHIVE(14),
     /** A condition can name an inode without a version. */
     INODE_CONDITIONS(14),
+    /** A guard can ask whether an entry exists. */
+    ABSENCE_GUARDS(14),
     /** A tree that is too large for one delete is refused for its locks first. */
     LOCKED_LARGE_TREES(14),
     /** Large stored replies have a bound in bytes. Beyond it, keys lose their replies and stay. */

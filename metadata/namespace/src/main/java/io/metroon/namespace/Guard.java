@@ -66,7 +66,7 @@ public record Guard(
      *
      * @param negated whether the test must fail
      * @param token the entry is covered by the lock with this token
-     * @param tag the entry has this version
+     * @param tag the entry has this version. {@link Condition.Tag#ANY} needs {@link Feature#ABSENCE_GUARDS}, or matches nothing
      */
     public record Term(boolean negated, @Nullable String token, Condition.@Nullable Tag tag) {}
 }

@@ -1,5 +1,6 @@
 package io.metroon.namespace.lock;
 
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.model.ErrorCode;
@@ -183,6 +184,9 @@ public final class LockRules {
             return covering.contains(term.token());
         }
         Dentry dentry = place.dentry();
+        if (Condition.Tag.ANY.equals(term.tag()) && tree.has(Feature.ABSENCE_GUARDS)) {
+            return dentry != null;
+        }
         return term.tag() != null && dentry != null && Preconditions.matches(tree, term.tag(), tree.inode(dentry));
     }
 }
