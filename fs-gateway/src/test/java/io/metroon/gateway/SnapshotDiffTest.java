@@ -3,7 +3,12 @@ package io.metroon.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.metroon.gateway.admission.Admission;
+import io.metroon.gateway.admission.HeapBudget;
+import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.facade.HiddenAttributes;
+import io.metroon.gateway.facade.Resource;
+import io.metroon.gateway.webhdfs.WebHdfsFacade;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Query;
@@ -18,6 +23,7 @@ import io.metroon.namespace.model.Stat;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import io.vertx.core.Vertx;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.junit5.VertxExtension;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +36,7 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -54,6 +61,46 @@ final class SnapshotDiffTest {
     void differences_turnOneSnapshotIntoTheOther_withManySeeds(Vertx vertx) {
         long first = Seeds.one("namespace");
         run(vertx, first, first + 180);
+    }
+
+    @Tag("full")
+    @Test
+    void aReportForHadoop_needsMemoryForAllItsPages(Vertx vertx) {
+        long capacity = 256 << 20;
+        HeapBudget memory = new HeapBudget(capacity);
+        Resource hdfs = new WebHdfsFacade(new OneNode()).resources().get(0);
+        Resource limited = Resource.under(hdfs.access(), "/limited")
+                .limitedBy(new Admission("requests", "test", 10, 10, memory))
+                .serves(HttpMethod.GET, hdfs::answer);
+        try (RunningGateway metroon = new RunningGateway(vertx, () -> List.of(limited))) {
+            metroon.service.raiseLevel();
+            metroon.send("PUT", "/v1/fs/d?type=directory");
+            metroon.send("POST", "/v1/snapshots/d?name=s");
+            for (int first = 0; first < 20_000; first += 1_000) {
+                String creates = IntStream.range(first, first + 1_000)
+                        .mapToObj(name -> "{\"op\":\"create\",\"path\":\"/d/" + name + "\"}")
+                        .collect(Collectors.joining(",", "{\"operations\":[", "]}"));
+                metroon.sendJson("POST", "/v1/batch", creates);
+            }
+            Query page = new Query.GetDifferences(
+                    FilePath.parse("/d"), FilePath.parse("/s").name(), null, 10_000, null);
+            long pageBytes = HeapSize.withResponse(metroon.service
+                    .query(page, new ReadMode.Linearizable(), Duration.ofMinutes(1))
+                    .toCompletableFuture()
+                    .join());
+            long taken = capacity - pageBytes * 3 / 2;
+            assertThat(memory.tryReserve(taken)).isTrue();
+            String report = "/limited/d?op=GETSNAPSHOTDIFF&oldsnapshotname=s&snapshotname=";
+
+            assertThat(metroon.send("GET", report, "Prefer", "wait=1").status()).isEqualTo(503);
+
+            memory.release(taken);
+            assertThat(metroon.send("GET", report)
+                            .json()
+                            .at("/SnapshotDiffReport/diffList")
+                            .size())
+                    .isEqualTo(20_001);
+        }
     }
 
     private static void run(Vertx vertx, long first, long end) {

@@ -1,6 +1,7 @@
 package io.metroon.gateway.webhdfs;
 
 import com.fasterxml.jackson.core.JsonGenerator;
+import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
@@ -10,6 +11,7 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.model.Difference;
 import io.metroon.namespace.model.DirectorySnapshot;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
@@ -28,6 +30,8 @@ final class SnapshotOperations {
     private static final int PAGE_DIFFERENCES = 10_000;
     /** A report is one document, which is held in memory. */
     private static final int DIFFERENCES_MAX = 100_000;
+    /** A little less than one client's share of the memory for answers, so that a report which can never fit is refused for good. */
+    private static final long REPORT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
 
     private SnapshotOperations() {}
 
@@ -155,9 +159,12 @@ final class SnapshotOperations {
             Name newer = from.isEmpty() || to.isEmpty()
                     ? null
                     : name(request, backwards ? "oldsnapshotname" : "snapshotname");
-            return all(request, older, newer, null, new ArrayList<>())
-                    .compose(found -> Objects.requireNonNull(Vertx.currentContext())
-                            .executeBlocking(() -> report(request.path(), from, to, found, backwards), false));
+            Collected found = new Collected();
+            return all(request, older, newer, null, found)
+                    .compose(none -> Objects.requireNonNull(Vertx.currentContext())
+                            .executeBlocking(
+                                    () -> report(request.path(), from, to, found.differences, backwards), false))
+                    .onComplete(done -> request.call().keep(-found.bytes));
         });
     }
 
@@ -195,18 +202,30 @@ final class SnapshotOperations {
         });
     }
 
-    private static Future<List<Difference>> all(
-            HdfsRequest request, Name from, @Nullable Name to, @Nullable String cursor, List<Difference> found) {
+    /** The pages so far, and what is charged for them and for the report that is made of them. */
+    private static final class Collected {
+        private final List<Difference> differences = new ArrayList<>();
+        private long bytes;
+    }
+
+    private static Future<Void> all(
+            HdfsRequest request, Name from, @Nullable Name to, @Nullable String cursor, Collected found) {
         return request.call()
                 .query(new Query.GetDifferences(request.path(), from, to, PAGE_DIFFERENCES, cursor))
                 .compose(answer -> {
                     Reply.Differences page = (Reply.Differences) HdfsResponses.found(answer);
-                    found.addAll(page.differences());
-                    if (found.size() > DIFFERENCES_MAX) {
+                    long bytes = HeapSize.withResponse(answer);
+                    if (found.differences.size() + page.differences().size() > DIFFERENCES_MAX) {
                         throw HttpErrors.tooMany("differences", DIFFERENCES_MAX);
                     }
+                    if (found.bytes + bytes > REPORT_BYTES_MAX) {
+                        throw HttpErrors.tooLarge(ErrorCode.E2BIG, REPORT_BYTES_MAX);
+                    }
+                    request.call().keep(bytes);
+                    found.bytes += bytes;
+                    found.differences.addAll(page.differences());
                     return page.cursor() == null
-                            ? Future.succeededFuture(found)
+                            ? Future.succeededFuture()
                             : all(request, from, to, page.cursor(), found);
                 });
     }
