@@ -53,6 +53,32 @@ final class QuotasTest {
     }
 
     @Test
+    void aLargeUploadWithAKey_isRefusedBeforeItsBytesAreSent_unlessItIsARepetition() {
+        byte[] bytes = new byte[100_000];
+        metroon.sendJson("PUT", "/v1/quota/p", "{\"bytes\":150000}");
+        assertThat(metroon.sendBytes("PUT", "/dav/p/large", bytes, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(201);
+        metroon.send("MOVE", "/dav/p/large", "Destination", "/dav/p/moved");
+
+        assertThat(metroon.sendBytes("PUT", "/dav/p/large", bytes, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(201);
+        try (RawConnection connection = metroon.connect()) {
+            Answer first = connection.say("""
+                            PUT /v1/content/p/large HTTP/1.1
+                            Host: localhost
+                            Content-Length: 100000
+                            Idempotency-Key: new
+                            Expect: 100-continue
+
+                            """).hear();
+
+            assertThat(first.problem()).isEqualTo("507 EDQUOT");
+        }
+    }
+
+    @Test
     void webdav_showsTheQuota_andRefusesWith507() {
         String asked = "<propfind xmlns='DAV:'><prop><quota-available-bytes/><quota-used-bytes/></prop></propfind>";
 

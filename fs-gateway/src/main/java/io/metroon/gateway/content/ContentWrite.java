@@ -295,8 +295,13 @@ public record ContentWrite(
     /** The query that refuses a whole file of the announced length if the write would. */
     public Query check() {
         return object == null
-                ? new Query.CheckQuota(path, announced)
-                : new Query.OnObjects(new ObjectQuery.CheckPut(object.key(), announced));
+                ? new Query.CheckQuota(path, announced, checkedKey())
+                : new Query.OnObjects(new ObjectQuery.CheckPut(object.key(), announced, checkedKey()));
+    }
+
+    /** The idempotency key for a check, which spares repetitions; empty for none. */
+    String checkedKey() {
+        return key == null ? "" : key.of(new byte[0]).key();
     }
 
     /** The offset for a {@link Query.CheckUpload}. */

@@ -177,7 +177,7 @@ final class Uploads {
                     write.path(),
                     write.checkedOffset(),
                     Math.max(own, write.announced()),
-                    write.key() == null ? "" : write.key().of(new byte[0]).key(),
+                    write.checkedKey(),
                     others,
                     (own + others) / HELD_FOR_EACH_FREE > named.bytesFree());
             return ask(check, new ReadMode.Stale())

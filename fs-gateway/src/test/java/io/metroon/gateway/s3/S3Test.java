@@ -396,6 +396,18 @@ class S3Test {
     }
 
     @Test
+    void aRetriedLargePutWithACondition_getsItsFirstAnswer_thoughTheQuotaIsNowFull() {
+        String[] retried = {
+            "If-None-Match", "*", "amz-sdk-invocation-id", UUID.randomUUID().toString()
+        };
+        s3.send("PUT /bucket/f", LARGE, retried).ok();
+        gateway.send("MOVE", "/dav/bucket/f", "Destination", "/dav/bucket/moved");
+        gateway.sendJson("PUT", "/v1/quota/bucket", "{\"bytes\":150000}");
+
+        s3.send("PUT /bucket/f", LARGE, retried).ok();
+    }
+
+    @Test
     void aRetriedDeleteOfSeveralWithACondition_getsItsFirstAnswer() {
         String delete = "<Delete><Object><Key>g</Key></Object><Object><Key>f</Key><ETag>"
                 + s3.send("PUT /bucket/f", "same").ok().header("etag") + "</ETag></Object></Delete>";

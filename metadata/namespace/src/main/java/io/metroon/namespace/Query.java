@@ -189,8 +189,14 @@ public sealed interface Query {
      * EDQUOT if the caller's writing a file would exceed a quota now; otherwise {@link Reply.Done}. Other refusals are left to the write.
      *
      * @param size that the file would have
+     * @param key as in {@link CheckUpload}
      */
-    record CheckQuota(FilePath path, long size) implements Query, Operation.OnPath {}
+    record CheckQuota(FilePath path, long size, String key) implements Query, Operation.OnPath {
+        /** For a write without an idempotency key. */
+        public CheckQuota(FilePath path, long size) {
+            this(path, size, "");
+        }
+    }
 
     /**
      * Whether more bytes of an upload are worth storing: {@link Reply.Done}, or EACCES, EDQUOT, or ENOSPC above the caller's share of

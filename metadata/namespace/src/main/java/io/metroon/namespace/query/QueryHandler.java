@@ -21,6 +21,7 @@ import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.Stat.ContentState;
 import io.metroon.namespace.model.Token;
+import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.object.ObjectReader;
 import io.metroon.namespace.restore.Restores;
 import io.metroon.namespace.retention.RetentionLocks;
@@ -89,7 +90,10 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
         } else if (query instanceof Query.GetSuccessor successor) {
             return handle(successor);
         } else if (query instanceof Query.OnObjects objects) {
-            return new ObjectReader(tree, level, tops).answer(objects.about());
+            return objects.about() instanceof ObjectQuery.CheckPut put
+                            && UploadCheck.repeats(tree, put.idempotencyKey())
+                    ? new Reply.Done()
+                    : new ObjectReader(tree, level, tops).answer(objects.about());
         } else if (query instanceof Query.OnVersions versions) {
             return new VersionReader(tree).answer(versions.about());
         } else if (query instanceof Query.GetLocks locks) {

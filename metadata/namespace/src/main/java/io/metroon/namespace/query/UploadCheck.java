@@ -17,13 +17,18 @@ record UploadCheck(VisibleTree tree, Query.CheckUpload upload) {
     /** Uploads that overwrite need no quota, so a user may always have this much in flight. */
     private static final long OTHER_BYTES_MIN = 256 << 20;
 
+    /** Whether an earlier attempt of the caller with this idempotency key, which may be empty, may have taken effect. */
+    static boolean repeats(VisibleTree tree, String key) {
+        return !key.isEmpty()
+                && IdempotencyTable.mayBeUsed(tree.view(), tree.permissions().user(), key);
+    }
+
     void require(boolean hasQuotas) {
         Permissions caller = tree.permissions();
         if (tree.principal().isReadOnly()) {
             throw new RefusedException(ErrorCode.EACCES, "the token only reads");
         }
-        boolean repeats =
-                !upload.key().isEmpty() && IdempotencyTable.mayBeUsed(tree.view(), caller.user(), upload.key());
+        boolean repeats = repeats(tree, upload.key());
         try {
             if (!repeats && upload.offset() != Query.CheckUpload.ELSEWHERE) {
                 requireWritable(hasQuotas);

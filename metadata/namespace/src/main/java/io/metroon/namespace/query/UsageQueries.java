@@ -41,7 +41,7 @@ record UsageQueries(VisibleTree tree, Counters counters) {
                     : counters.usage().minus(new TrashView(tree.view()).total().usage());
             return new Reply.Counted(all.capped());
         } else if (query instanceof Query.CheckQuota check) {
-            if (summed) {
+            if (summed && !UploadCheck.repeats(tree, check.key())) {
                 placeOf(check.path()).ifPresent(place -> standings.requireRoom(place, check.size()));
             }
             return new Reply.Done();

@@ -23,8 +23,8 @@ public sealed interface ObjectQuery {
         }
     }
 
-    /** Refuses if rights, quotas or the tree would refuse a put of so many bytes now. */
-    record CheckPut(ObjectKey key, long size) implements ObjectQuery {
+    /** Refuses if rights, quotas or the tree would refuse a put of so many bytes now, unless its idempotency key, which may be empty, has been used. */
+    record CheckPut(ObjectKey key, long size, String idempotencyKey) implements ObjectQuery {
         @Override
         public FilePath path() {
             return key.path();
