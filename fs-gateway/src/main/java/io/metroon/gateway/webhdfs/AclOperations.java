@@ -17,7 +17,7 @@ import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.stream.Stream;
 
-/** Access control lists. A change fails if the entry has changed since its lists were read, so it never undoes another one. */
+/** Access control lists. A change takes effect only if the entry is still as its lists were read, so it never undoes another one. */
 final class AclOperations {
     private static final String DEFAULT_PREFIX = "default:";
     private static final int STICKY = 01000;
@@ -58,11 +58,11 @@ final class AclOperations {
     }
 
     static Future<Response> removeDefault(HdfsRequest request) {
-        return XattrOperations.change(request, stat -> Map.of(DEFAULT, REMOVED));
+        return XattrOperations.put(request, Map.of(DEFAULT, REMOVED));
     }
 
     static Future<Response> remove(HdfsRequest request) {
-        return XattrOperations.change(request, stat -> Map.of(ACCESS, REMOVED, DEFAULT, REMOVED));
+        return XattrOperations.put(request, Map.of(ACCESS, REMOVED, DEFAULT, REMOVED));
     }
 
     /** Edits both lists of an entry, each with its part of {@code aclspec}. */

@@ -9,6 +9,7 @@ import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
@@ -28,6 +29,7 @@ import java.util.regex.Pattern;
  */
 final class XattrOperations {
     private static final Pattern NAME = Pattern.compile("(?i)(user|trusted|security|system|raw)\\..+");
+    private static final int ATTEMPTS_MAX = 16;
 
     private XattrOperations() {}
 
@@ -112,6 +114,9 @@ final class XattrOperations {
         if (!create && !replace) {
             throw HdfsRequest.invalid("flag", "it must be CREATE, REPLACE or both");
         }
+        if (create && replace) {
+            return put(request, Map.of(name, new Setting(value)));
+        }
         return change(request, name, new Setting(value), there -> requireWanted(there, create, replace, name));
     }
 
@@ -145,31 +150,63 @@ final class XattrOperations {
         });
     }
 
-    /** Sets attributes that depend on the entry, unless it changes in between. */
+    /** Sets attributes that don't depend on the entry. */
+    static Future<Response> put(HdfsRequest request, Map<String, Setting> settings) {
+        return execute(request, settings, Condition.NONE).map(XattrOperations::changed);
+    }
+
+    /** Sets attributes that depend on the entry, and begins again if that changes in between. */
     static Future<Response> change(HdfsRequest request, Function<Stat, Map<String, Setting>> settings) {
+        // A key stores the refusal of the first attempt.
+        int attempts = request.call().headers().contains(HeaderNames.IDEMPOTENCY_KEY) ? 1 : ATTEMPTS_MAX;
+        return attempt(request, settings, request.call().readMode(), attempts).map(XattrOperations::changed);
+    }
+
+    private static Future<RevisionedReply> attempt(
+            HdfsRequest request, Function<Stat, Map<String, Setting>> settings, ReadMode mode, int attempts) {
         return request.call()
-                .query(new Query.GetStat(request.path(), true, false))
+                .query(
+                        new Query.GetStat(request.path(), true, false),
+                        mode,
+                        request.call().timeout())
                 .compose(answer -> {
                     Stat stat = HdfsResponses.stat(answer);
                     Condition unchanged =
                             new Condition(List.of(new Condition.Tag(stat.inode(), stat.version(), false)), null);
-                    Attributes attributes;
+                    Map<String, Setting> wanted;
                     try {
-                        attributes = new Attributes(null, null, null, null, null, null, settings.apply(stat), null);
+                        wanted = settings.apply(stat);
                     } catch (ProblemException refusal) {
                         return replayOr(refusal, request);
                     }
-                    Command command = new Command.SetAttributes(request.path(), true, false, attributes, unchanged);
-                    return TreeOperations.execute(request.call(), command);
+                    return execute(request, wanted, unchanged);
                 })
-                .map(answer -> {
-                    // Only the command of replayOr leaves this code under a key, in place of a refusal of this façade.
-                    if (answer.reply() instanceof Refusal stored && stored.code() == ErrorCode.EEXIST) {
-                        throw HdfsResponses.failed("The first request with this idempotency key was refused.");
-                    }
-                    HdfsResponses.stat(answer);
-                    return HdfsResponses.empty().at(answer);
-                });
+                .compose(answer -> attempts > 1 && hasChangedMeanwhile(answer)
+                        ? attempt(request, settings, mode.from(answer.revision()), attempts - 1)
+                        : Future.succeededFuture(answer));
+    }
+
+    /** The refusal of a precondition in a header has no path. */
+    private static boolean hasChangedMeanwhile(RevisionedReply answer) {
+        return answer.reply() instanceof Refusal refusal
+                && refusal.code() == ErrorCode.ECONDITION
+                && refusal.path() != null;
+    }
+
+    private static Future<RevisionedReply> execute(
+            HdfsRequest request, Map<String, Setting> settings, Condition condition) {
+        Attributes attributes = new Attributes(null, null, null, null, null, null, settings, null);
+        return TreeOperations.execute(
+                request.call(), new Command.SetAttributes(request.path(), true, false, attributes, condition));
+    }
+
+    private static Response changed(RevisionedReply answer) {
+        // Only the command of replayOr leaves this code under a key, in place of a refusal of this façade.
+        if (answer.reply() instanceof Refusal stored && stored.code() == ErrorCode.EEXIST) {
+            throw HdfsResponses.failed("The first request with this idempotency key was refused.");
+        }
+        HdfsResponses.stat(answer);
+        return HdfsResponses.empty().at(answer);
     }
 
     /** The entry may be the result of this same request. A command whose condition can't hold asks the idempotency key, and changes nothing. */

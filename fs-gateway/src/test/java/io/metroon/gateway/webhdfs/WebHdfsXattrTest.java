@@ -5,12 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.util.Map;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Extended attributes over WebHDFS. */
 @ExtendWith(VertxExtension.class)
@@ -88,6 +95,44 @@ final class WebHdfsXattrTest {
         assertThat(thrown(metroon.send("PUT", removal, "Idempotency-Key", "early")))
                 .isEqualTo("403 IOException");
         assertThat(value("/refused", "xattr.name=user.a")).isEqualTo("\"1\"");
+    }
+
+    /** Another client sets an attribute of {@code /busy} right before the next command. */
+    private static void interfere(RunningGateway own, String name) {
+        Attributes theirs = new Attributes(
+                null, null, null, null, null, null, Map.of(name, new Attributes.Setting(new byte[] {'x'})), null);
+        own.service.precede(new Command.SetAttributes(FilePath.parse("/busy"), true, false, theirs, Condition.NONE));
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {
+                "SETXATTR&xattr.name=user.a&flag=CREATE,REPLACE | Idempotency-Key | 200",
+                "SETXATTR&xattr.name=user.a&flag=REPLACE | X-None | 200",
+                "SETXATTR&xattr.name=user.b&flag=CREATE | X-None | 200",
+                "SETXATTR&xattr.name=user.theirs&flag=CREATE | X-None | 403",
+                "REMOVEXATTR&xattr.name=user.a | X-None | 200",
+                "MODIFYACLENTRIES&aclspec=user:ada:r-- | X-None | 200",
+                "REMOVEACL | Idempotency-Key | 200"
+            })
+    void aChangeOfTheEntryAtTheSameMoment_isInTheWayOnlyIfItContradictsTheFlag(
+            String operation, String field, int status, Vertx vertx) {
+        try (RunningGateway own = new RunningGateway(vertx)) {
+            own.service.raiseLevel();
+            own.send("PUT", "/v1/fs/busy");
+            own.send("PUT", "/webhdfs/v1/busy?op=SETXATTR&xattr.name=user.a&xattr.value=1&flag=CREATE");
+            interfere(own, "user.theirs");
+
+            Answer answer = own.send("PUT", "/webhdfs/v1/busy?op=" + operation, field, "k");
+
+            assertThat(answer.status()).as(answer.text()).isEqualTo(status);
+            assertThat(own.send("GET", "/webhdfs/v1/busy?op=GETXATTRS&xattr.name=user.theirs")
+                            .json()
+                            .at("/XAttrs/0/value")
+                            .asText())
+                    .isEqualTo("\"x\"");
+        }
     }
 
     @Test
