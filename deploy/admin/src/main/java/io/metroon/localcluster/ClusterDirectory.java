@@ -2,6 +2,8 @@ package io.metroon.localcluster;
 
 import io.metroon.cli.console.HomeDirectory;
 import io.metroon.cli.console.LocalTrees;
+import io.metroon.node.config.DirectoryMark;
+import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -54,7 +56,18 @@ public record ClusterDirectory(Path path) {
                     "ENOTEMPTY",
                     path + " is not empty and not a Metroon cluster; choose another directory with --data");
         }
-        return file;
+        return file.isPresent() ? Optional.of(withOwnProcesses(file.get())) : file;
+    }
+
+    /** The file of a copy names the processes of the original. */
+    private ClusterFile withOwnProcesses(ClusterFile listed) throws IOException {
+        ClusterFile cluster = listed;
+        for (ClusterFile.Node node : listed.nodes()) {
+            if (node.pid() != null && new DirectoryMark(NodeDirectory.of(path, node.id())).isCopy()) {
+                cluster = cluster.with(node.withoutProcess());
+            }
+        }
+        return cluster;
     }
 
     /** Whether a new cluster can be created here. */

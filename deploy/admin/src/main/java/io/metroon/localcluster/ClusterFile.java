@@ -83,6 +83,10 @@ record ClusterFile(
             return new Node(id, http, peer, process.pid(), process.started());
         }
 
+        Node withoutProcess() {
+            return new Node(id, http, peer, null, null);
+        }
+
         Node at(Address newHttp, Address newPeer) {
             return new Node(id, newHttp, newPeer, pid, started);
         }

@@ -121,11 +121,13 @@ public final class LocalCluster {
         }
         progress.accept(
                 "All directories in " + directory.display() + " were copied here: the cluster continues from them");
-        markInPlace(membership.copied());
+        markInPlace(cluster, membership.copied());
         return LocalMembership.of(directory, cluster);
     }
 
-    private void markInPlace(List<ClusterFile.Node> nodes) throws IOException {
+    private void markInPlace(ClusterFile cluster, List<ClusterFile.Node> nodes) throws IOException {
+        // First: with the new marks, the original's processes in the file would pass for those of the copy.
+        cluster.write(directory.path());
         for (ClusterFile.Node node : nodes) {
             new DirectoryMark(NodeDirectory.of(directory.path(), node.id())).write();
         }
@@ -137,10 +139,11 @@ public final class LocalCluster {
      * @throws LocalClusterException when the directory is not a cluster's
      */
     public void acceptMoved() throws IOException, LocalClusterException {
-        Optional<ClusterFile> cluster = directory.read();
-        if (cluster.isPresent()) {
+        Optional<ClusterFile> before = directory.read();
+        if (before.isPresent()) {
             directory.whileLocked(() -> {
-                markInPlace(LocalMembership.of(directory, cluster.get()).copied());
+                ClusterFile cluster = directory.read().orElse(before.get());
+                markInPlace(cluster, LocalMembership.of(directory, cluster).copied());
                 return cluster;
             });
         }

@@ -213,6 +213,34 @@ class UpDownTest {
         }
     }
 
+    private static TestCluster copyOf(TestCluster original) {
+        Path copy = TestCluster.temporaryDirectory();
+        // A running node may delete a file before cp has read it, so the exit code says nothing.
+        Launcher.run(Path.of("/bin/cp"), List.of("-a", original.directory().toString(), copy.toString()));
+        assertThat(copy.resolve("cluster.json")).exists();
+        return TestCluster.in(copy, 1);
+    }
+
+    @Test
+    void aCopyOfARunningCluster_doesNotControlItsProcesses() {
+        try (TestCluster original = TestCluster.start(1);
+                TestCluster copy = copyOf(original)) {
+            String data = "--data=" + copy.directory();
+            assertThat(Launcher.run("up", data).err()).contains("which node 1 needs, is taken");
+            assertThat(Launcher.run("up", "--moved", data).err()).contains("which node 1 needs, is taken");
+            assertThat(Launcher.run("down", "--purge", data).out()).startsWith("Nothing is running");
+            assertThat(original.isRunning(1)).isTrue();
+        }
+    }
+
+    @Test
+    void down_inADirectoryThatWasRenamed_stopsItsNodes() throws Exception {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            Path renamed = Files.move(cluster.directory(), cluster.directory().resolveSibling("renamed"));
+            assertThat(Launcher.run("down", "--data", renamed.toString()).out()).startsWith("Stopped node 1");
+        }
+    }
+
     @Test
     @Order(1)
     void up_ofAnEmptyCluster_takesAtMostFiveHundredMebibytesOfDisk() throws Exception {
