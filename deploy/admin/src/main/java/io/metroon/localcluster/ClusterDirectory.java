@@ -7,15 +7,18 @@ import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.PrivateFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -29,6 +32,14 @@ public record ClusterDirectory(Path path) {
     private static final int DEPTH = 1;
 
     private static final String LOCK = "cluster.lock";
+    /** A node's directory, also one that a replacement or a recovery has set aside. */
+    private static final Pattern NODE = Pattern.compile("node-\\d+(\\.lost|(\\.old)*)");
+    /** What commands of any release put here besides the nodes and the lock, and what they leave of it when killed. */
+    private static final Pattern OTHERS = Pattern.compile("cluster\\.json(\\.new|\\.tmp)?|certs"
+            + "|root\\.token|archive-location|s3-port|s3\\.key"
+            + "|\\.(root\\.token|archive-location|s3-port|s3\\.key)\\.unfinished-\\d+");
+
+    private static final int NAMES_SHOWN = 5;
     private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();
 
     /** The directory used when none is named. */
@@ -54,7 +65,9 @@ public record ClusterDirectory(Path path) {
         if (file.isEmpty() && !isVacant()) {
             throw LocalClusterException.refused(
                     "ENOTEMPTY",
-                    path + " is not empty and not a Metroon cluster; choose another directory with --data");
+                    path + " is not empty and not a Metroon cluster"
+                            + (Files.isDirectory(path) ? ": it holds " + listing() + ". Empty it, or" : ";")
+                            + " choose another directory with --data");
         }
         return file.isPresent() ? Optional.of(withOwnProcesses(file.get())) : file;
     }
@@ -101,28 +114,70 @@ public record ClusterDirectory(Path path) {
 
     private <T> T whileLockedAgainstOthers(Work<T> work) throws IOException, LocalClusterException {
         Files.createDirectories(path);
-        PrivateFiles.tighten(path, DEPTH);
+        PrivateFiles.tighten(path, DEPTH, ClusterDirectory::isOwn);
         try (FileChannel channel =
                 FileChannel.open(path.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Closing the channel releases it.
             channel.lock();
             return work.run();
         } finally {
-            PrivateFiles.tighten(path, DEPTH);
+            PrivateFiles.tighten(path, DEPTH, ClusterDirectory::isOwn);
         }
     }
 
-    /** Deletes the directory and everything in it. Links are removed, never followed. */
-    public void delete() throws IOException {
-        if (Files.isDirectory(path)) {
-            // The file that marks the directory as a cluster goes last, so that an
-            // interrupted deletion can be repeated.
-            try (DirectoryStream<Path> nodes = Files.newDirectoryStream(path, "node-*")) {
-                for (Path node : nodes) {
-                    LocalTrees.delete(node);
-                }
-            }
+    /**
+     * Deletes the cluster's own files, and then the directory, unless it has others or is reached by a link. Links in
+     * it are removed, never followed.
+     *
+     * @return what was done, as a line
+     */
+    String purge() throws IOException {
+        // The file that marks the directory as a cluster goes last, so that an interrupted deletion can be repeated.
+        for (Path entry :
+                entries(entry -> isOwn(entry) && !entry.endsWith(ClusterFile.NAME) && !entry.endsWith(LOCK))) {
+            LocalTrees.delete(entry);
         }
+        Files.deleteIfExists(path.resolve(ClusterFile.NAME));
+        Files.deleteIfExists(path.resolve(LOCK));
+        if (!isVacant()) {
+            return "Deleted the cluster in " + display() + ", and kept what is not Metroon's: " + listing();
+        }
+        if (Files.isSymbolicLink(path)) {
+            return "Deleted the cluster in " + display() + ", and kept the link and its empty directory";
+        }
+        Files.delete(path);
+        return "Deleted " + display();
+    }
+
+    private static boolean isOwn(Path entry) {
+        return isNode(entry)
+                || entry.endsWith(LOCK)
+                || OTHERS.matcher(name(entry)).matches();
+    }
+
+    private static boolean isNode(Path entry) {
+        return NODE.matcher(name(entry)).matches();
+    }
+
+    private static String name(Path entry) {
+        return String.valueOf(entry.getFileName());
+    }
+
+    private List<Path> entries(Predicate<Path> wanted) throws IOException {
+        try (Stream<Path> entries = Files.list(path)) {
+            return entries.filter(wanted).sorted().toList();
+        }
+    }
+
+    /** The first names in the directory, for people. */
+    private String listing() throws IOException {
+        List<Path> all = entries(entry -> !entry.endsWith(LOCK));
+        return all.stream().limit(NAMES_SHOWN).map(ClusterDirectory::name).collect(Collectors.joining(", "))
+                + (all.size() > NAMES_SHOWN ? " and " + (all.size() - NAMES_SHOWN) + " more" : "");
+    }
+
+    /** Deletes the directory and everything in it, whoever put it there. Links are removed, never followed. */
+    public void delete() throws IOException {
         LocalTrees.delete(path);
     }
 

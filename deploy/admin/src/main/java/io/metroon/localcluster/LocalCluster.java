@@ -474,7 +474,7 @@ public final class LocalCluster {
     /**
      * Stops the nodes that run and waits for their processes.
      *
-     * @param purge whether to delete the directory afterwards
+     * @param purge whether to delete the cluster's files afterwards
      * @return what was done, a line each
      * @throws LocalClusterException when the directory is not a cluster's
      */
@@ -487,8 +487,7 @@ public final class LocalCluster {
             List<String> done = new ArrayList<>();
             stopAll(directory.read().orElse(before.get()), done);
             if (purge) {
-                directory.delete();
-                done.add("Deleted " + directory.display());
+                done.add(directory.purge());
             }
             return done;
         });

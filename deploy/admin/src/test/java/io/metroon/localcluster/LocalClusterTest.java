@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -126,6 +127,75 @@ class LocalClusterTest {
         store(1, "paxos", 3);
         cluster().down(true);
         assertThat(data()).doesNotExist();
+    }
+
+    /** Creates a file that everybody may read. */
+    private Path put(String name) throws IOException {
+        Path file = data().resolve(name);
+        Files.createDirectories(file.getParent());
+        return Files.setPosixFilePermissions(
+                Files.writeString(file, name), PosixFilePermissions.fromString("rw-r--r--"));
+    }
+
+    private static String mode(Path file) throws IOException {
+        return PosixFilePermissions.toString(Files.getPosixFilePermissions(file));
+    }
+
+    @Test
+    void down_withPurge_deletesWhatAnyReleaseHasWritten() throws Exception {
+        store(1, "paxos", 1);
+        for (String name : List.of(
+                "node-1/log/1.segment",
+                "node-1.old/secret",
+                "node-1.old.old/secret",
+                "node-12.lost/secret",
+                "certs/ca.key",
+                "root.token",
+                ".root.token.unfinished-123",
+                "archive-location",
+                "s3-port",
+                "s3.key",
+                "cluster.json.new",
+                "cluster.json.tmp")) {
+            put(name);
+        }
+        assertThat(cluster().down(true)).endsWith("Deleted " + data());
+        assertThat(data()).doesNotExist();
+    }
+
+    @Test
+    void down_withPurge_keepsOtherFiles_andUpNamesThem() throws Exception {
+        store(1, "paxos", 1);
+        put("node-1/secret");
+        put("archive/base");
+        put("node-1.tar");
+
+        assertThat(cluster().down(true)).last().asString().contains("kept", "archive, node-1.tar");
+
+        assertThat(data().toFile().list()).containsExactlyInAnyOrder("archive", "node-1.tar");
+        assertThat(data().resolve("archive/base")).exists();
+        refuses(new UpRequest(null, null, null), LocalClusterException.Kind.REFUSED, "holds archive, node-1.tar");
+    }
+
+    @Test
+    void down_withPurge_throughASymlink_deletesTheCluster() throws Exception {
+        Path real = Files.createDirectory(parent.resolve("real"));
+        Files.createSymbolicLink(data(), real);
+        store(1, "paxos", 1);
+        put("certs/ca.key");
+        cluster().down(true);
+        assertThat(real).isEmptyDirectory();
+        assertThat(data()).isSymbolicLink();
+    }
+
+    @Test
+    void down_changesTheModesOfTheClustersFilesOnly() throws Exception {
+        store(1, "paxos", 1);
+        List<Path> own = List.of(put("root.token"), put("node-1/secret"));
+        List<Path> others = List.of(put("notes"), put("archive/base"));
+        cluster().down(false);
+        assertThat(own).allSatisfy(file -> assertThat(mode(file)).isEqualTo("rw-------"));
+        assertThat(others).allSatisfy(file -> assertThat(mode(file)).isEqualTo("rw-r--r--"));
     }
 
     @Test

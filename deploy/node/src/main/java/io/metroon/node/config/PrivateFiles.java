@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -64,22 +65,33 @@ public final class PrivateFiles {
      * @param depth down to which commands write next to nodes; 0 for the root only
      */
     public static void tighten(Path root, int depth) throws IOException {
+        tighten(root, depth, entry -> true);
+    }
+
+    /** The same for the directory and some of its entries. The others stay as they are, with all that is in them. */
+    public static void tighten(Path root, int depth, Predicate<Path> entries) throws IOException {
         if (!Files.isDirectory(root) || Files.getFileAttributeView(root, PosixFileAttributeView.class) == null) {
             return;
         }
         Path top = root.toRealPath();
-        Files.walkFileTree(top, new Tightening(top.getNameCount() + depth));
+        Predicate<Path> leftOut = path -> top.equals(path.getParent()) && !entries.test(path);
+        Files.walkFileTree(top, new Tightening(top.getNameCount() + depth, leftOut));
     }
 
     private static final class Tightening extends SimpleFileVisitor<Path> {
         private final int names;
+        private final Predicate<Path> leftOut;
 
-        Tightening(int names) {
+        Tightening(int names, Predicate<Path> leftOut) {
             this.names = names;
+            this.leftOut = leftOut;
         }
 
         @Override
         public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
+            if (leftOut.test(directory)) {
+                return FileVisitResult.SKIP_SUBTREE;
+            }
             if (directory.getNameCount() <= names) {
                 restrict(directory, DIRECTORY);
                 return FileVisitResult.CONTINUE;
@@ -89,7 +101,7 @@ public final class PrivateFiles {
 
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            if (attributes.isRegularFile()) {
+            if (attributes.isRegularFile() && !leftOut.test(file)) {
                 restrict(file, FILE);
             }
             return FileVisitResult.CONTINUE;
