@@ -119,8 +119,9 @@ public final class LocalCluster {
                 || !membership.wiped().isEmpty()) {
             return membership;
         }
-        progress.accept(
-                "All directories in " + directory.display() + " were copied here: the cluster continues from them");
+        progress.accept("All directories in " + directory.display() + " were copied here: the cluster continues from"
+                + " them. That is safe only if they were copied while all nodes were stopped, and the original must"
+                + " never run again");
         markInPlace(cluster, membership.copied());
         return LocalMembership.of(directory, cluster);
     }

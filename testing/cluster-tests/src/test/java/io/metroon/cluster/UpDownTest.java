@@ -234,6 +234,16 @@ class UpDownTest {
     }
 
     @Test
+    void up_ofAWholeCopy_startsItAndWarns() {
+        try (TestCluster original = TestCluster.start(1)) {
+            original.down();
+            try (TestCluster copy = copyOf(original)) {
+                assertThat(copy.up().err()).contains("while all nodes were stopped", "must never run again");
+            }
+        }
+    }
+
+    @Test
     void down_inADirectoryThatWasRenamed_stopsItsNodes() throws Exception {
         try (TestCluster cluster = TestCluster.start(1)) {
             Path renamed = Files.move(cluster.directory(), cluster.directory().resolveSibling("renamed"));
