@@ -141,6 +141,41 @@ class LauncherTest {
                 "metroon: Java 17 or newer is needed; " + eleven.resolve("bin/java") + " is version 11.");
     }
 
+    /** As those of asdf, jenv and mise. */
+    @Test
+    void aShimOfJava_leadsToItsJdk() throws IOException {
+        Path shims = Files.createDirectory(temporary.resolve("shims"));
+        script(shims.resolve("java"), "exec '" + System.getProperty("java.home") + "/bin/java' \"$@\"");
+
+        Launcher.Result result = Launcher.run(
+                Path.of("/usr/bin/env"),
+                List.of(
+                        "JAVA_HOME=",
+                        "PATH=" + shims + ":/usr/bin:/bin",
+                        Launcher.home().resolve("bin/metroon").toString(),
+                        "--version"));
+
+        assertThat(result.out()).as(result.err()).startsWith("Metroon ");
+    }
+
+    @Test
+    void withAShimThatHasNoJdk_namesIt() throws Exception {
+        script(bin.resolve("java"), "echo 'No version is set' >&2; exit 126");
+        refused(
+                Map.of(),
+                "metroon: " + bin.resolve("java") + " doesn't start a JDK: install one, 17 to 25, or set JAVA_HOME.");
+    }
+
+    @Test
+    void aJdkOnThePath_isNotStartedToFindItsHome() throws Exception {
+        Path java = javaHome("17.0.15", true).resolve("bin/java");
+        Path started = temporary.resolve("started");
+        script(java, "touch '" + started + "'");
+        Files.createSymbolicLink(bin.resolve("java"), java);
+        refused(Map.of(), "metroon: Building from a checkout needs Maven 3.8.7 or newer; mvn was not found.");
+        assertThat(started).doesNotExist();
+    }
+
     @Test
     void withARuntimeOnly_saysThatABuildNeedsAJdk() throws Exception {
         Path runtime = javaHome("17.0.15", false);
