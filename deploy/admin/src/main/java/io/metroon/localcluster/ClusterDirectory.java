@@ -95,6 +95,13 @@ public record ClusterDirectory(Path path) {
         }
     }
 
+    /** The directories of nodes, whether or not {@code cluster.json} lists them. */
+    List<NodeDirectory> homes() throws IOException {
+        return entries(ClusterDirectory::isNode).stream()
+                .map(NodeDirectory::new)
+                .toList();
+    }
+
     /** Work that no other command on the same cluster may disturb. */
     interface Work<T> {
         T run() throws IOException, LocalClusterException;

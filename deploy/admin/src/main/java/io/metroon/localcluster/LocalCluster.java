@@ -5,6 +5,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ConfigException;
+import io.metroon.node.config.DirectoryLock;
 import io.metroon.node.config.DirectoryMark;
 import io.metroon.node.config.EncryptionSettings;
 import io.metroon.node.config.NodeConfig;
@@ -12,6 +13,7 @@ import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.TlsFiles;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,6 +40,9 @@ public final class LocalCluster {
 
     /** How long a node with too little disk space may take to report it. */
     private static final Duration NOTICE_TIMEOUT = Duration.ofSeconds(5);
+
+    /** How long a lock may outlast its process: the process table shows the end before the last thread has gone. */
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
 
     private final ClusterDirectory directory;
     private final Consumer<String> progress;
@@ -477,7 +482,7 @@ public final class LocalCluster {
      *
      * @param purge whether to delete the cluster's files afterwards
      * @return what was done, a line each
-     * @throws LocalClusterException when the directory is not a cluster's
+     * @throws LocalClusterException when the directory is not a cluster's, or a node runs in it that was started otherwise
      */
     public List<String> down(boolean purge) throws IOException, LocalClusterException {
         Optional<ClusterFile> before = directory.read();
@@ -487,6 +492,10 @@ public final class LocalCluster {
         return directory.whileLocked(() -> {
             List<String> done = new ArrayList<>();
             stopAll(directory.read().orElse(before.get()), done);
+            requireUnused(done);
+            if (done.isEmpty()) {
+                done.add("Nothing is running in " + directory.display());
+            }
             if (purge) {
                 done.add(directory.purge());
             }
@@ -502,8 +511,26 @@ public final class LocalCluster {
         for (ClusterFile.Node node : running) {
             done.add(awaitStop(node));
         }
-        if (running.isEmpty()) {
-            done.add("Nothing is running in " + directory.display());
+    }
+
+    private void requireUnused(List<String> done) throws IOException, LocalClusterException {
+        for (NodeDirectory home : directory.homes()) {
+            if (!Readiness.poll(RELEASE_TIMEOUT, () -> isReleased(home), () -> true)) {
+                done.forEach(progress);
+                throw LocalClusterException.refused(
+                        "EBUSY",
+                        "a node whose process is not in " + ClusterFile.NAME + " still runs in " + home.root()
+                                + ". Nothing was deleted. Stop the process that has " + home.lock()
+                                + " open, and repeat this command");
+            }
+        }
+    }
+
+    private static boolean isReleased(NodeDirectory home) {
+        try {
+            return !DirectoryLock.isHeld(home.lock());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.metroon.node.config.Address;
+import io.metroon.node.config.DirectoryLock;
+import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -196,6 +198,20 @@ class LocalClusterTest {
         cluster().down(false);
         assertThat(own).allSatisfy(file -> assertThat(mode(file)).isEqualTo("rw-------"));
         assertThat(others).allSatisfy(file -> assertThat(mode(file)).isEqualTo("rw-r--r--"));
+    }
+
+    @Test
+    void down_whileANodeRunsThatTheFileDoesNotList_failsAndDeletesNothing() throws Exception {
+        store(1, "paxos", 1);
+        Path secret = put("node-1/secret");
+        DirectoryLock lock = DirectoryLock.take(NodeDirectory.of(data(), 4).lock());
+        try (lock) {
+            assertThatExceptionOfType(LocalClusterException.class)
+                    .isThrownBy(() -> cluster().down(true))
+                    .withMessageContaining("node-4")
+                    .matches(refusal -> refusal.code().equals("EBUSY"));
+        }
+        assertThat(secret).exists();
     }
 
     @Test

@@ -252,6 +252,19 @@ class UpDownTest {
     }
 
     @Test
+    void down_withoutTheClusterFile_failsWhileANodeRuns() throws Exception {
+        try (TestCluster cluster = TestCluster.start(1)) {
+            Path file = cluster.directory().resolve("cluster.json");
+            Path aside = Files.move(file, temporary.resolve("aside"));
+            Launcher.Result down = cluster.down();
+            Files.move(aside, file);
+            assertThat(down.exit()).isEqualTo(1);
+            assertThat(down.err())
+                    .contains("still runs in " + cluster.directory().resolve("node-1"));
+        }
+    }
+
+    @Test
     @Order(1)
     void up_ofAnEmptyCluster_takesAtMostFiveHundredMebibytesOfDisk() throws Exception {
         AtomicLong bytes = new AtomicLong();
