@@ -201,6 +201,25 @@ final class TreeCopyTest {
         assertThatTheReadOnlyTreeIsCopied();
     }
 
+    private long entriesOfACopyByRoot(String destination) {
+        long before = metroon.service.revision();
+        Answer copy = metroon.send("COPY", "/dav/d", "Destination", destination, "Authorization", basic("root"));
+        assertThat(copy.status()).as(copy.text()).isEqualTo(201);
+        return metroon.service.revision() - before;
+    }
+
+    @Test
+    void aSuperuser_opensNoReadOnlyDirectory() {
+        readOnlyTree();
+        long ofReadOnly = entriesOfACopyByRoot("/dav/c");
+        assertThatTheReadOnlyTreeIsCopied();
+        for (String directory : List.of("/d", "/d/sub", "/d/then")) {
+            metroon.sendJson("PATCH", "/v1/fs" + directory, "{\"mode\":\"0755\"}", "Authorization", basic("root"));
+        }
+
+        assertThat(ofReadOnly).isEqualTo(entriesOfACopyByRoot("/dav/e"));
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {2, 4, 5, 6})
     void aRetry_completesACopyOfReadOnlyDirectories(int step) {

@@ -7,6 +7,7 @@ import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.HttpErrors.Status;
 import io.metroon.gateway.http.Response;
+import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
@@ -144,6 +145,8 @@ final class TreeCopy {
         private final Deque<Opened> opened = new ArrayDeque<>();
 
         private long revision;
+        /** Asked at the first directory that its owner may not change. */
+        private @Nullable Future<Boolean> superuser;
 
         Members(Stat made, RevisionedReply first) {
             this.made = made;
@@ -198,6 +201,14 @@ final class TreeCopy {
                     || call.user().isEmpty()) {
                 return Future.succeededFuture();
             }
+            if (superuser == null) {
+                superuser = call.query(new Query.Account(new AccountQuery.Superuser()))
+                        .map(answer -> !(answer.reply() instanceof Refusal));
+            }
+            return superuser.compose(is -> is ? Future.succeededFuture() : openForOwner(source, rights));
+        }
+
+        private Future<Void> openForOwner(FilePath source, int rights) {
             Query copy = new Query.GetStat(moved(source).with(anchor), false, true);
             return call.query(copy, new ReadMode.AtLeast(revision), call.timeout())
                     .compose(answer -> {

@@ -3,9 +3,6 @@ package io.metroon.gateway.webhdfs;
 import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.AsyncLoop;
-import io.metroon.gateway.http.HttpErrors;
-import io.metroon.gateway.http.Problem;
-import io.metroon.gateway.http.ProblemException;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Feature;
@@ -42,8 +39,6 @@ final class LargeDelete {
     /** The answer to the latest delete of a directory. */
     private RevisionedReply latest;
 
-    private boolean hasDeleted;
-
     LargeDelete(Exchange call, boolean freesQuota, RevisionedReply tooLarge) {
         this.call = call;
         this.freesQuota = freesQuota;
@@ -69,17 +64,8 @@ final class LargeDelete {
                 return Future.succeededFuture(found);
             }
             large.push(anchored(top, directory.stat()));
-            return AsyncLoop.whileTrue(this::step)
-                    .recover(failure -> Future.failedFuture(hasDeleted ? afterAPart(top, failure) : failure))
-                    .map(done -> latest);
+            return AsyncLoop.whileTrue(this::step).map(done -> latest);
         });
-    }
-
-    /** A final refusal names the entry at which the delete has stopped. */
-    private static Throwable afterAPart(FilePath top, Throwable failure) {
-        return failure instanceof ProblemException refused && refused.problem().retry() == Problem.Retry.NO
-                ? failure
-                : HttpErrors.partlyDone("a part of " + top + " is deleted, the rest may not be", failure, false);
     }
 
     /** Keeps the delete out of a directory or symlink that takes the name meanwhile. */
@@ -161,8 +147,7 @@ final class LargeDelete {
         });
     }
 
-    private void requireDoneOrGone(Reply reply, RevisionedReply answer) {
-        hasDeleted |= !(reply instanceof Refusal);
+    private static void requireDoneOrGone(Reply reply, RevisionedReply answer) {
         if (reply instanceof Refusal refusal && !isGone(refusal)) {
             throw HdfsResponses.refused(answer, refusal);
         }

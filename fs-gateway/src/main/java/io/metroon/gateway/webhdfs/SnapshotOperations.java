@@ -11,7 +11,6 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.model.Difference;
 import io.metroon.namespace.model.DirectorySnapshot;
-import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
@@ -30,8 +29,11 @@ final class SnapshotOperations {
     private static final int PAGE_DIFFERENCES = 10_000;
     /** A report is one document, which is held in memory. */
     private static final int DIFFERENCES_MAX = 100_000;
-    /** A little less than one client's share of the memory for answers, so that a report which can never fit is refused for good. */
-    private static final long REPORT_BYTES_MAX = Runtime.getRuntime().maxMemory() / 6;
+    /**
+     * The most that is charged for a report: so much that few run at once, and so little that the next page fits into the client's share.
+     * Hadoop has no other way to a report, and the estimate counts the directories of each path again.
+     */
+    private static final long CHARGE_MAX = Runtime.getRuntime().maxMemory() / 10;
 
     private SnapshotOperations() {}
 
@@ -214,12 +216,9 @@ final class SnapshotOperations {
                 .query(new Query.GetDifferences(request.path(), from, to, PAGE_DIFFERENCES, cursor))
                 .compose(answer -> {
                     Reply.Differences page = (Reply.Differences) HdfsResponses.found(answer);
-                    long bytes = HeapSize.withResponse(answer);
+                    long bytes = Math.min(HeapSize.withResponse(answer), CHARGE_MAX - found.bytes);
                     if (found.differences.size() + page.differences().size() > DIFFERENCES_MAX) {
                         throw HttpErrors.tooMany("differences", DIFFERENCES_MAX);
-                    }
-                    if (found.bytes + bytes > REPORT_BYTES_MAX) {
-                        throw HttpErrors.tooLarge(ErrorCode.E2BIG, REPORT_BYTES_MAX);
                     }
                     request.call().keep(bytes);
                     found.bytes += bytes;

@@ -8,7 +8,6 @@ import io.metroon.gateway.RunningGateway;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.Quota;
-import io.metroon.namespace.ServiceException;
 import io.metroon.namespace.model.Caller;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -221,17 +220,6 @@ final class WebHdfsAccessTest {
         assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).isEqualTo("{\"boolean\":true}");
         assertThat(hdfs(ada, "GET", "/d", "GETFILESTATUS").status()).isEqualTo(404);
         assertThat(hdfs(ada, "GET", "/kept/below", "GETFILESTATUS").status()).isEqualTo(200);
-    }
-
-    @Test
-    void aDeleteInParts_saysThatNothingHappened_onlyBeforeItsFirstPart() {
-        largeTree();
-        metroon.service.failFrom(2, ServiceException.Kind.UNAVAILABLE);
-        assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).contains("StandbyException");
-        metroon.service.fail(null);
-
-        metroon.service.failFrom(3, ServiceException.Kind.UNAVAILABLE);
-        assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").status()).isEqualTo(504);
     }
 
     /** The plugin relies on the 413 to delete the parts itself. */
