@@ -11,9 +11,11 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -24,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Transfers whose source or target changes while they run. */
@@ -66,8 +69,12 @@ class TransferChangesTest {
         assertThat(run(node.url(), args)).as(metroon.out() + metroon.err()).isZero();
     }
 
-    /** Runs a command that must fail, and makes a change while its first request with this text is held. */
     private void failsAfter(Change change, String held, Object... args) throws Exception {
+        exitsAfter(ExitCode.REFUSED, change, held, args);
+    }
+
+    /** Runs a command, and makes a change while its first request with this text is held. */
+    private void exitsAfter(int code, Change change, String held, Object... args) throws Exception {
         try (Relay relay = new Relay(node.url())) {
             relay.holdWith(held);
             FutureTask<Integer> command = new FutureTask<>(() -> run(relay.url(), args));
@@ -77,7 +84,7 @@ class TransferChangesTest {
             relay.release();
             assertThat(command.get(1, TimeUnit.MINUTES))
                     .as(metroon.out() + metroon.err())
-                    .isEqualTo(ExitCode.REFUSED);
+                    .isEqualTo(code);
         }
     }
 
@@ -94,30 +101,49 @@ class TransferChangesTest {
     }
 
     @Test
-    void import_failsForAFileThatIsWrittenMeanwhile_andTheNextRunBringsIt() throws Exception {
+    void import_storesAFileThatGrowsMeanwhile_andNamesIt() throws Exception {
         oldFile("small", 1);
         Path file = oldFile("medium", 100_000);
+        Change append = () -> Files.writeString(file, "more", StandardOpenOption.APPEND);
 
-        failsAfter(() -> writeBothEnds(file), "small", "import", source, "/in");
+        exitsAfter(ExitCode.DONE, append, "small", "import", source, "/in");
 
-        assertThat(metroon.out()).contains("failed: " + file + ": changed");
-        assertThat(fs.exists("/in/medium")).isFalse();
-        done("import", source, "/in");
+        assertThat(metroon.out()).contains(" 1 changed", "changed while it was copied: " + file);
         assertThat(fs.getContent("/in/medium")).isEqualTo(Files.readAllBytes(file));
     }
 
     @Test
-    void import_failsForAFileWithHolesThatIsWrittenMeanwhile() throws Exception {
+    void continuedImport_copiesAFileAgainThatWasWrittenMeanwhile() throws Exception {
+        oldFile("small", 1);
+        Path file = oldFile("medium", 100_000);
+        Path gone = oldFile("gone", 100_000);
+        Change writeAndFail = () -> {
+            writeBothEnds(file);
+            Files.delete(gone);
+        };
+        failsAfter(writeAndFail, "small", "import", source, "/in");
+        assertThat(fs.stat("/in/medium").mtime()).isEqualTo(Instant.EPOCH);
+
+        done("import", source, "/in");
+
+        assertThat(metroon.out()).contains(" 1 resumed").doesNotContain("changed");
+        assertThat(fs.stat("/in/medium").mtime())
+                .isEqualTo(Files.getLastModifiedTime(file).toInstant());
+    }
+
+    @Test
+    void import_storesAFileWithHolesThatIsWrittenMeanwhile_andNamesIt() throws Exception {
         Path file = oldFile("sparse", 10);
         try (RandomAccessFile open = new RandomAccessFile(file.toFile(), "rw")) {
             open.setLength(8 << 20);
         }
         Files.setLastModifiedTime(file, FileTime.fromMillis(0));
 
-        failsAfter(() -> writeBothEnds(file), "sparse", "import", source, "/in");
+        exitsAfter(ExitCode.DONE, () -> writeBothEnds(file), "sparse", "import", source, "/in");
 
-        done("import", source, "/in");
+        assertThat(metroon.out()).contains("changed while it was copied: " + file);
         assertThat(fs.getContent("/in/sparse", 0, 1)).containsExactly(1);
+        assertThat(fs.stat("/in/sparse").mtime()).isEqualTo(Instant.EPOCH);
     }
 
     @ParameterizedTest
@@ -138,10 +164,22 @@ class TransferChangesTest {
 
     @ParameterizedTest
     @ValueSource(ints = {3, 100_000})
-    void export_fetchesNoOtherFileThanItHasListed(int bytes) throws Exception {
+    void export_fetchesAFileThatHasGrownSinceItsListing(int bytes) throws Exception {
         fs.createDirectory("/d");
         fs.putContent("/d/f", new byte[bytes]);
-        fs.putContent("/other", "other");
+        Change grow = () -> fs.putContent("/d/f", new byte[bytes + 1]);
+
+        exitsAfter(ExitCode.DONE, grow, "/v1/content", "export", "/d", target);
+
+        assertThat(target.resolve("f")).hasSize(bytes + 1L);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"3,other", "3,''", "100000,other"})
+    void export_fetchesNoOtherFileThanItHasListed(int bytes, String other) throws Exception {
+        fs.createDirectory("/d");
+        fs.putContent("/d/f", new byte[bytes]);
+        fs.putContent("/other", other);
         Change replace = () -> {
             fs.delete("/d/f");
             fs.createSymlink("/d/f", "/other");

@@ -270,7 +270,7 @@ final class ClientOperations {
     }
 
     Pending<Long> getContent(Stat file, OutputStream out) {
-        return download(file.path(), new Download(Download.to(out, executor), file.contentEtag()));
+        return download(file.path(), new Download(Download.to(out, executor), file.inode()));
     }
 
     Pending<Long> getVersion(MetroonPath path, long id, OutputStream out) {
@@ -300,6 +300,9 @@ final class ClientOperations {
             boolean behindTheEnd = reply.status() == 416;
             if (!behindTheEnd) {
                 OperationReply.of(reply).orThrow();
+            }
+            if (download.isOfAnotherFile(reply)) {
+                throw new RefusedException(ErrorCode.ECONDITION, 412, path, path + " was replaced by another file");
             }
             return download.bytes();
         });

@@ -8,6 +8,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Passes a reply's body to a target and, when the connection breaks, asks for the rest of the same content (RFC 9110, 14.2).
@@ -17,11 +19,15 @@ final class Download implements Transport.ByteSink {
     /** The length of a download that goes to the end. */
     static final long TO_THE_END = Long.MAX_VALUE;
 
+    private static final long ANY_FILE = -1;
+    /** The entity tag of content: inode and version. A proxy may have made it weak. */
+    private static final Pattern TAG = Pattern.compile("(?:W/)?\"(\\d+)-\\d+\"");
+
     private final Target target;
     private final long from;
     private final long length;
-    /** The entity tag that the content must have; empty for any. */
-    private final String etag;
+    /** The inode that the file must have, or {@link #ANY_FILE}. */
+    private final long inode;
 
     private volatile long bytes;
     private volatile HttpReply first = new HttpReply(0, -1, "", -1, false, false, HttpCall.NO_BODY);
@@ -42,9 +48,9 @@ final class Download implements Transport.ByteSink {
         this(target, 0, TO_THE_END);
     }
 
-    /** A download of everything, if the content has this entity tag. */
-    Download(Target target, String etag) {
-        this(target, 0, TO_THE_END, etag);
+    /** A download of everything, which passes on nothing of a file with another inode. */
+    Download(Target target, long inode) {
+        this(target, 0, TO_THE_END, inode);
     }
 
     /**
@@ -54,17 +60,17 @@ final class Download implements Transport.ByteSink {
      * @param length its length, or {@link #TO_THE_END}
      */
     Download(Target target, long from, long length) {
-        this(target, from, length, "");
+        this(target, from, length, ANY_FILE);
     }
 
-    private Download(Target target, long from, long length, String etag) {
+    private Download(Target target, long from, long length, long inode) {
         if (from < 0 || length < 0) {
             throw RefusedException.invalid("a part begins at byte 0 or later and has 0 or more bytes");
         }
         this.target = target;
         this.from = from;
         this.length = length;
-        this.etag = etag;
+        this.inode = inode;
     }
 
     /**
@@ -104,16 +110,11 @@ final class Download implements Transport.ByteSink {
 
     /** The request for the missing bytes: after a part of them, a range of the same version of the content. */
     HttpCall rest(HttpCall whole) {
-        boolean all = bytes == 0 && from == 0 && length == TO_THE_END;
-        if (all && etag.isEmpty()) {
+        if (bytes == 0 && from == 0 && length == TO_THE_END) {
             return whole;
         }
         Map<String, String> headers = new HashMap<>(whole.headers());
-        if (all) {
-            headers.put("If-Match", etag);
-        } else {
-            headers.put("Range", range());
-        }
+        headers.put("Range", range());
         if (bytes > 0) {
             headers.put("If-Match", first.etag());
             // A node that lags would not know this version yet.
@@ -139,6 +140,15 @@ final class Download implements Transport.ByteSink {
                 : cause;
     }
 
+    /** Whether the entity tag of a reply names another file than the one that is wanted. */
+    boolean isOfAnotherFile(HttpReply reply) {
+        if (inode == ANY_FILE) {
+            return false;
+        }
+        Matcher tag = TAG.matcher(reply.etag());
+        return tag.matches() && !tag.group(1).equals(Long.toString(inode));
+    }
+
     @Override
     public void begin(HttpReply head) {
         if (bytes == 0) {
@@ -154,7 +164,7 @@ final class Download implements Transport.ByteSink {
         int offset = (int) Math.min(unwanted, piece.length);
         unwanted -= offset;
         int count = (int) Math.min(piece.length - offset, length - bytes);
-        return count == 0
+        return count == 0 || isOfAnotherFile(first)
                 ? CompletableFuture.completedFuture(null)
                 : target.take(piece, offset, count).thenRun(() -> bytes += count);
     }

@@ -304,8 +304,8 @@ public final class MetroonClient implements AutoCloseable {
     }
 
     /**
-     * Writes the content that a file had when {@code file} was read. Refused with {@code ECONDITION} if its path leads to other content
-     * now. Otherwise as {@link #getContent(MetroonPath, OutputStream)}.
+     * Writes the current content of a file that was listed before. Writes nothing, and is refused with {@code ECONDITION}, if its path
+     * leads to another inode now. Otherwise as {@link #getContent(MetroonPath, OutputStream)}.
      */
     public CompletableFuture<Long> getContent(Stat file, OutputStream out) {
         return operations.getContent(file, out).on(executor);

@@ -199,6 +199,7 @@ final class ImportPipeline {
         first.get()
                 .thenCompose(
                         parent -> client.putContent(file.path(), file.local().content()))
+                .thenRun(() -> file.local().content().reportChange(tally))
                 .thenCompose(put -> setAttributes.apply(
                         new Operation.SetAttributes(file.path(), false, file.attributes(), Precondition.NONE)))
                 .whenComplete((done, failure) -> {

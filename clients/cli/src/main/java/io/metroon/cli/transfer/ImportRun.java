@@ -51,7 +51,7 @@ public final class ImportRun {
     private static final int SET_GROUP = 02000;
     private static final int WAITING_MAX = 10_000;
     /** Larger files are streamed, each in a request of its own. */
-    private static final int BATCHED_BYTES_MAX = 64 << 10;
+    private static final long BATCHED_BYTES_MAX = 64 << 10;
 
     private static final int DEFAULT_BATCHES = 4;
 
@@ -312,7 +312,7 @@ public final class ImportRun {
         boolean kept = local.size() <= contentBytesMax;
         boolean inline = kept && local.size() <= BATCHED_BYTES_MAX;
         boolean same = there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
-        byte[] content = inline && !same ? local.content().bytes(BATCHED_BYTES_MAX) : new byte[0];
+        byte[] content = inline && !same ? local.content().bytes() : new byte[0];
         boolean holes = kept && !inline && !same && SparseImport.hasHoles(local) && isPosix();
         long holeBytes = same && there != null ? there.holeBytes() : 0;
         tally.add(Count.BYTES, kept && !holes ? local.size() - holeBytes : 0);
@@ -323,6 +323,7 @@ public final class ImportRun {
         }
         replace(path, there);
         if (inline) {
+            local.content().reportChange(tally);
             pipeline.add(
                     new Operation.PutContent(path, Octets.of(content), attributes, Precondition.NONE), content.length);
         } else if (holes) {
@@ -341,6 +342,7 @@ public final class ImportRun {
         }
         try {
             tally.add(Count.BYTES, sparse.copy(local, path, attributes));
+            local.content().reportChange(tally);
         } catch (RefusedException refused) {
             if (refused.is(ErrorCode.EFBIG)) {
                 client.blocking().delete(path);

@@ -1,10 +1,9 @@
 package io.metroon.cli.transfer;
 
 import io.metroon.client.ContentSource;
-import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.Channels;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -12,48 +11,69 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content that a local file had when its attributes were read. Reading it fails if the file has been written or replaced since, as
- * far as these attributes tell.
+ * The content of a local file whose attributes were read before. Opening it fails if another file has taken its name.
  *
  * @param key the {@linkplain BasicFileAttributes#fileKey identity} of the file
  */
 record LocalContent(Path path, @Nullable Object key, long size, FileTime mtime) implements ContentSource {
-    /** Throws if the path has another file now, or the file another size or time. */
-    void requireUnchanged() throws IOException {
-        BasicFileAttributes now = Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
-        if (!equals(new LocalContent(path, now.fileKey(), now.size(), now.lastModifiedTime()))) {
-            throw changed();
+    /**
+     * Reports the file if it has changed since its attributes were read. Its copy still gets the mtime from before the change, so a
+     * continued run does not keep it.
+     */
+    void reportChange(TransferStats tally) {
+        if (!isUnchanged()) {
+            tally.change(path.toString());
         }
     }
 
-    private IOException changed() {
-        return new FileSystemException(path.toString(), null, "changed while it was copied");
+    private boolean isUnchanged() {
+        try {
+            BasicFileAttributes now = now();
+            return equals(new LocalContent(path, now.fileKey(), now.size(), now.lastModifiedTime()));
+        } catch (IOException gone) {
+            return false;
+        }
     }
 
-    /** Opens the file. The caller calls {@link #requireUnchanged} after the last read. */
+    private BasicFileAttributes now() throws IOException {
+        return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    }
+
+    private void requireSameFile() throws IOException {
+        BasicFileAttributes now = now();
+        if (!now.isRegularFile() || !Objects.equals(key, now.fileKey())) {
+            throw new FileSystemException(path.toString(), null, "was replaced by another file");
+        }
+    }
+
     FileChannel channel() throws IOException {
-        requireUnchanged(); // to open a FIFO in its place would wait for a writer
-        return FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
-    }
-
-    /** All bytes. Throws if there are more than so many. */
-    byte[] bytes(int bytesMax) throws IOException {
-        try (InputStream in = open()) {
-            byte[] bytes = in.readNBytes(bytesMax + 1);
-            if (bytes.length > bytesMax) {
-                throw changed();
-            }
-            return bytes;
+        requireSameFile(); // to open a FIFO in its place would wait for a writer
+        FileChannel channel = FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
+        try {
+            requireSameFile();
+            return channel;
+        } catch (IOException replaced) {
+            channel.close();
+            throw replaced;
         }
     }
 
-    /** A stream that throws instead of ending if the file has changed, so that an upload stores nothing. */
+    byte[] bytes() throws IOException {
+        try (InputStream in = open()) {
+            return in.readAllBytes();
+        }
+    }
+
+    /** A stream that ends even if the file keeps growing: at the size that it has now. */
     @Override
     public InputStream open() throws IOException {
-        return new FilterInputStream(Channels.newInputStream(channel())) {
+        long end = now().size();
+        FileChannel channel = channel();
+        return new InputStream() {
             private long count;
 
             @Override
@@ -64,13 +84,19 @@ record LocalContent(Path path, @Nullable Object key, long size, FileTime mtime) 
 
             @Override
             public int read(byte[] into, int offset, int wanted) throws IOException {
-                int length = in.read(into, offset, wanted);
-                count += Math.max(0, length);
-                // A file that grows may never end. Those in /proc are longer than their size without a change.
-                if (length < 0 || count > size) {
-                    requireUnchanged();
+                // Files in /proc are longer than their size, which stays the same.
+                if (count >= end && channel.size() > end) {
+                    return -1;
                 }
+                int most = count < end ? (int) Math.min(wanted, end - count) : wanted;
+                int length = channel.read(ByteBuffer.wrap(into, offset, most));
+                count += Math.max(0, length);
                 return length;
+            }
+
+            @Override
+            public void close() throws IOException {
+                channel.close();
             }
         };
     }

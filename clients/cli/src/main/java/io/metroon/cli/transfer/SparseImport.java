@@ -48,7 +48,8 @@ final class SparseImport implements AutoCloseable {
                 for (long end = holes.nextHole(at, local.size()); at < end; ) {
                     int length = from.read(piece.clear().limit((int) Math.min(PIECE_BYTES, end - at)), at);
                     if (length < 0) {
-                        throw new IOException(local.path() + " became shorter while it was read");
+                        at = local.size(); // it has become shorter, and the rest stays a hole
+                        break;
                     }
                     to.write(at, piece.flip());
                     at += length;
@@ -56,7 +57,6 @@ final class SparseImport implements AutoCloseable {
                 }
             }
         }
-        local.content().requireUnchanged();
         client.blocking().setAttributes(path, attributes);
         return written;
     }

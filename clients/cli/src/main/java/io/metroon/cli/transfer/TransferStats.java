@@ -18,6 +18,7 @@ final class TransferStats {
     private final long startNanos = System.nanoTime();
     private final Map<Count, Long> counts = new EnumMap<>(Count.class);
     private final List<String> skipped = new ArrayList<>();
+    private final List<String> changed = new ArrayList<>();
     private final List<String> leftOver = new ArrayList<>();
     private final List<String> unknownOwners = new ArrayList<>();
     private final List<String> xattrsLeftOut = new ArrayList<>();
@@ -53,6 +54,8 @@ final class TransferStats {
         WITH_FEWER_RIGHTS,
         /** Extended attributes that could not be kept. */
         XATTRS_LEFT_OUT,
+        /** Local files that changed while they were copied. */
+        CHANGED,
         /** Entries from an earlier run that are no longer in the source. */
         LEFT_OVER,
         /** Special files that can't be created, and entries named {@code .snapshot}. */
@@ -77,6 +80,12 @@ final class TransferStats {
     synchronized void skip(String name) {
         one(Count.SKIPPED);
         remember(skipped, name);
+    }
+
+    /** Counts a file that changed while it was copied. That is no failure. */
+    synchronized void change(String name) {
+        one(Count.CHANGED);
+        remember(changed, name);
     }
 
     /** Counts an entry from an earlier run that is no longer in the source. It is not deleted. */
@@ -161,6 +170,7 @@ final class TransferStats {
             }
         }
         examples(print, "skipped", skipped);
+        examples(print, "changed while it was copied", changed);
         examples(print, "no longer in the source, not deleted", leftOver);
         examples(print, "unknown on this machine", unknownOwners);
         examples(print, "extended attribute left out", xattrsLeftOut);
@@ -175,6 +185,7 @@ final class TransferStats {
         // The deprecated name of "bytes".
         json.put("octets", get(Count.BYTES));
         skipped.forEach(json.putArray("skippedNames")::add);
+        changed.forEach(json.putArray("changedNames")::add);
         leftOver.forEach(json.putArray("leftOverNames")::add);
         unknownOwners.forEach(json.putArray("unknownOwners")::add);
         xattrsLeftOut.forEach(json.putArray("leftOutXattrs")::add);
