@@ -31,7 +31,7 @@ import picocli.CommandLine.Parameters;
             "Where a group or list can't be kept, nobody gets more rights than before.",
             "Files whose content is not in the namespace are written empty, and their percent-encoded paths are listed in"
                     + " the file DIR.absent.",
-            "DIR must be new, empty, or an unfinished export of PATH, which is then continued.",
+            "DIR must be new, empty, or an unfinished export, which is then continued.",
             "Until the export is complete, only you can enter DIR."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

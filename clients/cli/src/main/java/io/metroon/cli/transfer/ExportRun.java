@@ -207,7 +207,7 @@ final class ExportRun implements AutoCloseable {
     private void entry(Stat stat, Path path, boolean earlier) throws IOException {
         boolean several = stat.nlink() > 1;
         Path first = several ? linked.meet(stat.inode()) : null;
-        boolean kept = earlier && first == null && isSame(stat, path);
+        boolean kept = earlier && !target.isMixed() && first == null && isSame(stat, path);
         if (earlier && !kept) {
             LocalTrees.delete(path);
         }

@@ -21,17 +21,18 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserPrincipal;
-import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The local directory that an export writes to. Until the export is complete, only the user who runs it can enter the
  * directory: other users can't read a file before its permissions are set, or place a symlink where the next file goes.
- * The file {@code DIR.unfinished} next to it marks an unfinished export. It names the source and this very directory, since it
- * may outlive the directory. Releases up to 0.2.0 left it empty, which fits any source and directory.
+ * The file {@code DIR.unfinished} next to it marks an unfinished export. Its first line names the source. If the directory can
+ * be tagged, a second line has the tag, since the marker may outlive the directory. Releases up to 0.2.0 left it empty, which fits any
+ * source and directory.
  */
 final class ExportTarget implements AutoCloseable {
     private static final Set<PosixFilePermission> OWNER_ONLY = EnumSet.of(
@@ -40,30 +41,42 @@ final class ExportTarget implements AutoCloseable {
     /** Tells the directory from a later one with its inode number. {@link LocalWriter#attributes} removes it in the end. */
     private static final Octets TAG = Octets.of("user.metroon.export");
 
+    /** The first line of the marker once a second source has written to the directory. */
+    private static final String SEVERAL_SOURCES = "from several sources\n";
+
+    private static final int MARKER_BYTES_MAX = 1 << 20;
+
     private final Path shown;
     private final Octets name;
     private final PinnedDirectory parent;
     private final PinnedDirectory directory;
     private final boolean continued;
+    private final boolean mixed;
 
     private ExportTarget(
-            Path shown, Octets name, PinnedDirectory parent, PinnedDirectory directory, boolean continued) {
+            Path shown,
+            Octets name,
+            PinnedDirectory parent,
+            PinnedDirectory directory,
+            boolean continued,
+            boolean mixed) {
         this.shown = shown;
         this.name = name;
         this.parent = parent;
         this.directory = directory;
         this.continued = continued;
+        this.mixed = mixed;
     }
 
     /**
-     * Opens a directory that is new, empty or an unfinished export of this source.
+     * Opens a directory that is new, empty or an unfinished export.
      *
      * @throws IOException if it is none of these
      */
     static ExportTarget claim(Path target, Stat source) throws IOException {
         Path shown = target.toAbsolutePath().normalize();
         if (shown.getParent() == null) {
-            throw occupied(shown, source);
+            throw occupied(shown);
         }
         PinnedDirectory parent = PinnedDirectory.open(shown.getParent());
         try {
@@ -90,49 +103,59 @@ final class ExportTarget implements AutoCloseable {
         }
         PinnedDirectory directory = open(shown, name, parent);
         try {
-            boolean continued = isPrivate(directory.path(), self)
-                    && !isEmpty(directory.path())
-                    && isMarked(marker, self, mark(source, directory.path()));
+            String found = isPrivate(directory.path(), self) && !isEmpty(directory.path()) ? read(marker, self) : null;
+            boolean continued = found != null;
+            String from = "from " + source.path().encoded() + " inode " + source.inode() + "\n";
+            boolean mixed = found != null && !found.isEmpty() && !found.startsWith(from);
+            if (found != null && !fits(found, directory.path())) {
+                throw new FileSystemException(
+                        shown.toString(),
+                        null,
+                        "lacks the tag of the unfinished export of that name. Export to another directory, or, to continue"
+                                + " in this one and overwrite its files, empty the file " + shown + ".unfinished");
+            }
             if (!continued && isEmpty(directory.path())) {
                 makePrivate(directory.path(), self);
             }
             // Check again: others may have been able to write here until now.
             if (!continued && !isEmpty(directory.path())) {
-                throw occupied(shown, source);
+                throw occupied(shown);
             }
             if (!continued) {
                 tag(directory.path());
             }
+            String mark = (mixed ? SEVERAL_SOURCES : from) + tagLine(directory.path());
             try (FileChannel out = FileChannel.open(draft, StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
-                Channels.newOutputStream(out).write(mark(source, directory.path()));
+                Channels.newOutputStream(out).write(mark.getBytes(StandardCharsets.US_ASCII));
                 out.force(true);
             }
             Files.move(draft, marker, StandardCopyOption.ATOMIC_MOVE);
-            return new ExportTarget(shown, name, parent, directory, continued);
+            return new ExportTarget(shown, name, parent, directory, continued, mixed);
         } catch (IOException refused) {
             directory.close();
             throw refused;
         }
     }
 
-    /** The content of the marker. */
-    private static byte[] mark(Stat source, Path directory) throws IOException {
+    /** The second line of the marker; empty if the directory has no tag. */
+    private static String tagLine(Path directory) throws IOException {
         boolean tagged = LibC.missing().isEmpty() && LibC.xattrNames(directory).contains(TAG);
-        String identity = tagged
-                ? "tag " + Octets.of(LibC.xattr(directory, TAG)).encoded()
-                : "inode " + Files.getAttribute(directory, "unix:ino");
-        String text = "from " + source.path().encoded() + " inode " + source.inode() + "\nto " + identity + "\n";
-        return text.getBytes(StandardCharsets.US_ASCII);
+        return tagged ? "to tag " + Octets.of(LibC.xattr(directory, TAG)).encoded() + "\n" : "";
     }
 
-    private static boolean isMarked(Path marker, UserPrincipal self, byte[] mark) throws IOException {
+    private static boolean fits(String mark, Path directory) throws IOException {
+        String wanted = mark.substring(mark.indexOf('\n') + 1);
+        return wanted.isEmpty() || wanted.equals(tagLine(directory));
+    }
+
+    /** The content of the marker; null if this user has left none. */
+    private static @Nullable String read(Path marker, UserPrincipal self) throws IOException {
         if (!Files.isRegularFile(marker, LinkOption.NOFOLLOW_LINKS)
                 || !Files.getOwner(marker, LinkOption.NOFOLLOW_LINKS).equals(self)) {
-            return false;
+            return null;
         }
         try (InputStream in = Files.newInputStream(marker, LinkOption.NOFOLLOW_LINKS)) {
-            byte[] found = in.readNBytes(mark.length + 1);
-            return found.length == 0 || Arrays.equals(found, mark);
+            return new String(in.readNBytes(MARKER_BYTES_MAX), StandardCharsets.US_ASCII);
         }
     }
 
@@ -142,7 +165,8 @@ final class ExportTarget implements AutoCloseable {
                 LibC.setXattr(directory, TAG, UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII));
             }
         } catch (IOException withoutXattrs) {
-            // Then its inode number must do.
+            // Then the marker fits any directory. An inode number is no substitute: on sshfs and exFAT it changes with
+            // each mount.
         }
     }
 
@@ -155,9 +179,8 @@ final class ExportTarget implements AutoCloseable {
         }
     }
 
-    private static IOException occupied(Path shown, Stat source) {
-        return new FileSystemException(
-                shown.toString(), null, "must be new, empty or an unfinished export of " + source.path());
+    private static IOException occupied(Path shown) {
+        return new FileSystemException(shown.toString(), null, "must be new, empty or an unfinished export");
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
@@ -187,6 +210,11 @@ final class ExportTarget implements AutoCloseable {
     /** Whether this continues an earlier run. */
     boolean isContinued() {
         return continued;
+    }
+
+    /** Whether files in the directory may be from another source, so that size and time tell nothing. */
+    boolean isMixed() {
+        return mixed;
     }
 
     /** Replaces {@link #path} in a message by the path that the user gave. */

@@ -27,7 +27,7 @@ import picocli.CommandLine.Parameters;
                     + " both had.",
             "Of files above the size limit, only the size is kept and the content is marked as absent.",
             "Entries named .snapshot are skipped and listed, and so are devices unless you are a superuser.",
-            "PATH must be new, empty, or an unfinished import of DIR, which is then continued.",
+            "PATH must be new, empty, or an unfinished import, which is then continued.",
             "Until the import is complete, only you can enter PATH."
         })
 @SuppressWarnings("NullAway.Init") // picocli sets the fields

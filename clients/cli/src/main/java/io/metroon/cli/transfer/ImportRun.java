@@ -44,6 +44,8 @@ public final class ImportRun {
     static final String MARKER = "user.metroon.import";
     /** The value that releases up to 0.2.0 gave the marker. */
     private static final Octets ANY_SOURCE = Octets.of("unfinished");
+    /** Its value once a second source has written to the target. It equals no path. */
+    private static final Octets SEVERAL_SOURCES = Octets.of("several sources");
     /** The name under which every directory of a namespace shows its snapshots. */
     private static final Octets RESERVED = MetroonPath.SNAPSHOTS;
 
@@ -67,6 +69,9 @@ public final class ImportRun {
     private @Nullable Boolean posix;
     private MetroonPath root = MetroonPath.ROOT;
     private boolean resumed;
+    /** Whether files in the target may be from another source, so that size and time tell nothing. */
+    private boolean mixed;
+
     private boolean changed;
 
     /**
@@ -142,7 +147,7 @@ public final class ImportRun {
 
     /**
      * Marks the target as an unfinished import before anything is created in it, and closes it. It must be new, empty or
-     * already marked for this source.
+     * already marked.
      */
     private Stat claim(Octets source, MetroonPath target) {
         Attributes marked = Attributes.NONE.xattr(MARKER, source);
@@ -152,15 +157,15 @@ public final class ImportRun {
         changed = created;
         Stat found = client.blocking().stat(target);
         Octets begun = found.xattrs().get(MARKER);
-        resumed = !created && begun != null && (source.equals(begun) || ANY_SOURCE.equals(begun));
+        resumed = !created && begun != null;
         if (!created && !resumed && !isEmpty(target)) {
-            String reason = begun == null
-                    ? " must be new, empty or an unfinished import"
-                    : " is an unfinished import of " + begun + ", not of " + source;
-            throw new RefusedException(ErrorCode.ENOTEMPTY, 409, target, target + reason);
+            throw new RefusedException(
+                    ErrorCode.ENOTEMPTY, 409, target, target + " must be new, empty or an unfinished import");
         }
+        mixed = begun != null && !source.equals(begun) && !ANY_SOURCE.equals(begun) && !isEmpty(target);
         try {
-            return client.blocking().setAttributes(target, closed(found, marked));
+            return client.blocking()
+                    .setAttributes(target, closed(found, mixed ? marked.xattr(MARKER, SEVERAL_SOURCES) : marked));
         } catch (RefusedException refused) {
             throw refused.is(ErrorCode.EPERM)
                     ? new RefusedException(
@@ -311,7 +316,7 @@ public final class ImportRun {
             throws IOException {
         boolean kept = local.size() <= contentBytesMax;
         boolean inline = kept && local.size() <= BATCHED_BYTES_MAX;
-        boolean same = there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
+        boolean same = !mixed && there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
         byte[] content = inline && !same ? local.content().bytes() : new byte[0];
         boolean holes = kept && !inline && !same && SparseImport.hasHoles(local) && isPosix();
         long holeBytes = same && there != null ? there.holeBytes() : 0;
