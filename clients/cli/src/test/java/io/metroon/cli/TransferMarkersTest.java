@@ -12,10 +12,12 @@ import java.nio.file.attribute.FileTime;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.nio.file.attribute.UserDefinedFileAttributeView;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordedEvent;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -196,6 +198,17 @@ class TransferMarkersTest {
     }
 
     @Test
+    void exportWithoutTheCLibrary_runsSyncOnce_afterItsFiles_andIsUnfinishedIfThatFails() throws Exception {
+        exits(ExitCode.DONE, "import", tree("one"), "/one");
+
+        exportWithoutTheCLibrary(ExitCode.REFUSED, "exit 1");
+        Files.delete(target.resolve("late"));
+        exportWithoutTheCLibrary(ExitCode.DONE, "echo target/* target.u* >> synced");
+
+        assertThat(home.resolve("synced")).hasContent("target/f target/late target.unfinished");
+    }
+
+    @Test
     void theMarkerOfADeletedExport_opensNoLaterDirectoryOfThatName() throws IOException {
         unfinishedExport();
         LocalTrees.delete(target);
@@ -223,15 +236,19 @@ class TransferMarkersTest {
             recording.dump(events);
         }
 
-        // The paths of pinned directories end with a dot. Calls of syncfs are no events.
-        assertThat(RecordingFile.readAllEvents(events).stream()
-                        .filter(event -> event.getEventType().getName().equals("jdk.FileForce"))
-                        .filter(event -> Thread.currentThread()
-                                .getName()
-                                .equals(event.getThread().getJavaName()))
-                        .map(event -> String.valueOf(event.getString("path")))
-                        .filter(path -> path.endsWith("/."))
-                        .distinct())
-                .hasSize(2);
+        // Calls of syncfs are no events, but the force of the list that follows it is. Pinned directories end with a
+        // dot.
+        List<String> forced = RecordingFile.readAllEvents(events).stream()
+                .filter(event -> event.getEventType().getName().equals("jdk.FileForce"))
+                .filter(event -> Thread.currentThread()
+                        .getName()
+                        .equals(event.getThread().getJavaName()))
+                .sorted(Comparator.comparing(RecordedEvent::getStartTime))
+                .map(event -> String.valueOf(event.getString("path")))
+                .toList();
+        assertThat(forced)
+                .doesNotHaveDuplicates()
+                .map(path -> path.substring(path.lastIndexOf('.')))
+                .containsExactly(".unfinished", ".absent", ".", ".");
     }
 }

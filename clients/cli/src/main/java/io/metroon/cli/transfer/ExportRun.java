@@ -143,7 +143,7 @@ final class ExportRun implements AutoCloseable {
         try {
             absent.flush();
             target.sync();
-            writer.attributesOnDisk(top.path(), top.stat());
+            writer.attributes(top.path(), top.stat());
         } catch (IOException unwritable) {
             fail(unwritable);
         }

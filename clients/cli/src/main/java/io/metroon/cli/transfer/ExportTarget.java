@@ -232,18 +232,45 @@ final class ExportTarget implements AutoCloseable {
         Files.delete(nextTo(parent, name, ".absent"));
     }
 
-    /** Puts what was exported on disk. Without the C library, {@link LocalWriter} has done that for each entry. */
+    /** Puts what was exported on disk. */
     void sync() throws IOException {
         if (LibC.missing().isEmpty()) {
             LibC.syncFileSystem(path());
+        } else {
+            runSync();
         }
         force(nextTo(parent, name, ".absent"));
     }
 
+    private static void runSync() throws IOException {
+        Process sync;
+        try {
+            sync = new ProcessBuilder("sync")
+                    .redirectErrorStream(true)
+                    .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+        } catch (IOException notInstalled) {
+            return; // as in an image that has only Java
+        }
+        int code = sync.onExit().join().exitValue();
+        if (code != 0) {
+            throw new IOException("the program sync exited with " + code);
+        }
+    }
+
     /** Marks the export as complete, on disk. */
     void finish() throws IOException {
+        forceDirectory(path());
         Files.delete(nextTo(parent, name, ".unfinished"));
-        force(parent.path());
+        forceDirectory(parent.path());
+    }
+
+    static void forceDirectory(Path directory) {
+        try {
+            force(directory);
+        } catch (IOException unsupported) {
+            // Some shares of CIFS and WSL force only files.
+        }
     }
 
     private static void force(Path path) throws IOException {

@@ -119,28 +119,9 @@ final class LocalWriter {
 
     /**
      * Sets owner, extended attributes, rights and times, in this order: a change of owner clears the set-user-id bit and
-     * capabilities, and the rights may forbid to write attributes. Where {@link ExportTarget#sync} can't, it also syncs the copy.
+     * capabilities, and the rights may forbid to write attributes.
      */
     void attributes(Path path, Stat stat) throws IOException {
-        boolean opens = stat.isDirectory() || stat.type() == EntryType.FILE;
-        // Only a file that an earlier run has finished can be unreadable.
-        if (LibC.missing().isPresent() && opens && Files.isReadable(path)) {
-            attributesOnDisk(path, stat);
-        } else {
-            setAttributes(path, stat);
-        }
-    }
-
-    /** The same for a file or directory, which is on disk when this returns. */
-    void attributesOnDisk(Path path, Stat stat) throws IOException {
-        // Opened first, since the rights may forbid it.
-        try (FileChannel copy = FileChannel.open(path)) {
-            setAttributes(path, stat);
-            copy.force(true);
-        }
-    }
-
-    private void setAttributes(Path path, Stat stat) throws IOException {
         boolean owned = root && owner(path, stat);
         boolean grouped = group(path, stat);
         if (LibC.missing().isEmpty()) {
