@@ -1,8 +1,16 @@
 package io.metroon.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock of an entry and everything below it. It is extended in the background until it is closed. If this
@@ -15,52 +23,147 @@ public final class HeldLock implements AutoCloseable {
     private static final int EXTENSIONS_PER_TTL = 3;
     private static final int RETRIES_PER_TTL = 10;
 
+    /** How long a caller waits for the extension that tells a suspend from a step of the wall clock. */
+    private static final long CONFIRM_SECONDS = 3;
+
     private final Locks locks;
     private final BlockingMetroonClient client;
     private final MetroonPath path;
     private final Locks.Lock lock;
-    private volatile long endNanos;
+    private final LongSupplier wallMillis;
+    private final AtomicReference<@Nullable End> end = new AtomicReference<>();
+    private volatile Term term;
     private volatile boolean over;
 
-    private HeldLock(Locks locks, BlockingMetroonClient client, MetroonPath path, Locks.Lock lock) {
+    /** How a lock has ended. */
+    public enum End {
+        /** It was held until {@link HeldLock#release}. */
+        RELEASED,
+        /** Before its time was up, its entry was deleted or moved. */
+        ENTRY_GONE,
+        /** Before its time was up, its entry no longer had it: it was released by its token, or the entry was replaced. */
+        REMOVED,
+        /** Its time was up, so that others may have taken it. */
+        EXPIRED
+    }
+
+    /** The lock's time, from the start of a request that took or extended it. The monotonic clock stands still in a suspend. */
+    static final class Term {
+        private final long nanos = System.nanoTime();
+        private final long wallMillis;
+        private final AtomicBoolean doubted = new AtomicBoolean();
+        private final CompletableFuture<Boolean> checked = new CompletableFuture<>();
+
+        Term(long wallMillis) {
+            this.wallMillis = wallMillis;
+        }
+
+        private Duration passed() {
+            return Duration.ofNanos(System.nanoTime() - nanos);
+        }
+    }
+
+    private HeldLock(
+            Locks locks,
+            BlockingMetroonClient client,
+            MetroonPath path,
+            Locks.Lock lock,
+            Term first,
+            LongSupplier wallMillis) {
         this.locks = locks;
         this.client = client;
         this.path = path;
         this.lock = lock;
+        this.wallMillis = wallMillis;
+        term = first;
     }
 
-    /** Begins to extend a lock that was asked for at {@code askedNanos}. */
+    /** Begins to extend a lock. */
     static HeldLock keepAlive(
-            Locks locks, BlockingMetroonClient client, MetroonPath path, Locks.Lock lock, long askedNanos) {
-        HeldLock held = new HeldLock(locks, client, path, lock);
-        held.granted(askedNanos);
+            Locks locks,
+            BlockingMetroonClient client,
+            MetroonPath path,
+            Locks.Lock lock,
+            Term first,
+            LongSupplier wallMillis) {
+        HeldLock held = new HeldLock(locks, client, path, lock, first, wallMillis);
+        held.extendInTime();
         return held;
     }
 
-    private void granted(long askedNanos) {
-        endNanos = askedNanos + lock.ttl().toNanos();
-        extendAfter(lock.ttl().dividedBy(EXTENSIONS_PER_TTL).minusNanos(System.nanoTime() - askedNanos));
+    private void extendInTime() {
+        extendAfter(lock.ttl().dividedBy(EXTENSIONS_PER_TTL).minus(term.passed()));
     }
 
     private void extendAfter(Duration pause) {
         CompletableFuture.delayedExecutor(pause.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
-                .execute(this::extend);
+                .execute(() -> extend(extended -> {
+                    if (extended) {
+                        extendInTime();
+                    } else if (term.passed().compareTo(lock.ttl()) < 0) {
+                        extendAfter(lock.ttl().dividedBy(RETRIES_PER_TTL));
+                    }
+                }));
     }
 
-    private void extend() {
+    /** Asks once, unless the lock is over, and then tells whether it was extended. */
+    private void extend(Consumer<Boolean> then) {
         if (over) {
             return;
         }
-        long askedNanos = System.nanoTime();
+        Term next = new Term(wallMillis.getAsLong());
         Pending.whenDone(locks.extend(path, lock).on(Runnable::run), (extended, failure) -> {
             if (failure == null) {
-                granted(askedNanos);
-            } else if (Pending.cause(failure) instanceof RefusedException) {
-                over = true;
-            } else if (isHeld()) {
-                extendAfter(lock.ttl().dividedBy(RETRIES_PER_TTL));
+                // Of two answers that cross, the older may win: it only promises less.
+                term = next;
+            } else {
+                End gone = gone(Pending.cause(failure));
+                // An extension that a release has overtaken says nothing about the time before.
+                if (gone != null && !over) {
+                    end.compareAndSet(null, timeLeft().isZero() ? End.EXPIRED : gone);
+                    over = true;
+                }
             }
+            then.accept(failure == null);
         });
+    }
+
+    /** Why the lock is gone, if a failed extension or release says that it is. */
+    private static @Nullable End gone(Throwable failure) {
+        if (!(failure instanceof RefusedException refused)) {
+            return null;
+        }
+        return switch (refused.error()) {
+            case ECONDITION, ENODATA -> End.REMOVED;
+            case ENOENT, ENOTDIR, ELOOP, ESTALE -> End.ENTRY_GONE;
+            default -> null;
+        };
+    }
+
+    private Duration passedByWallClock(Term since) {
+        return Duration.ofMillis(wallMillis.getAsLong() - since.wallMillis);
+    }
+
+    /** By the clock that has run further. */
+    private Duration timeLeft() {
+        Term last = term;
+        Duration left = lock.ttl().minus(Collections.max(List.of(last.passed(), passedByWallClock(last))));
+        return left.isNegative() ? Duration.ZERO : left;
+    }
+
+    /** If the wall clock has jumped ahead, only the cluster knows whether that time has passed. */
+    private void confirmAfterJump() {
+        Term last = term;
+        Duration jump = passedByWallClock(last).minus(last.passed());
+        if (over || jump.compareTo(lock.ttl().dividedBy(RETRIES_PER_TTL)) <= 0) {
+            return;
+        }
+        if (last.doubted.compareAndSet(false, true)) {
+            extend(last.checked::complete);
+        }
+        boolean unused = last.checked
+                .completeOnTimeout(false, CONFIRM_SECONDS, TimeUnit.SECONDS)
+                .join();
     }
 
     /**
@@ -71,41 +174,63 @@ public final class HeldLock implements AutoCloseable {
         return lock.fence();
     }
 
-    /** The value of {@code Metroon-Lock-Token}, with which other programs may change the locked entries. */
+    /**
+     * The value of {@code Metroon-Lock-Token}, with which other programs may change the locked entries. As with {@link #client}, their
+     * changes don't require the lock.
+     */
     public String token() {
         return lock.token();
     }
 
-    /** How long this lock is still held if no further extension succeeds; zero if it may have ended. */
+    /**
+     * How long this lock is still held if no further extension succeeds; zero if it may have ended. After the wall clock has jumped
+     * ahead, as in a suspend, it extends the lock and waits up to three seconds for the answer. Without one, the jump counts as time.
+     */
     public Duration remaining() {
-        return Duration.ofNanos(over ? 0 : Math.max(0, endNanos - System.nanoTime()));
+        confirmAfterJump();
+        return over ? Duration.ZERO : timeLeft();
     }
 
     /**
-     * Whether this lock is certainly still held. It ends early if its entry is deleted or moved, or if the cluster was out of
-     * reach for long.
+     * Whether this lock has time {@link #remaining}. It ends early if its entry is deleted or moved, if it is released by its
+     * token, or in rare cases after a node has restarted; this shows only at the next extension.
      */
     public boolean isHeld() {
         return !remaining().isZero();
     }
 
-    /** A view of the client that may change the locked entries. Closing it closes the client. */
+    /**
+     * A view of the client that may change the locked entries. Closing it closes the client.
+     *
+     * <p>Its changes don't require the lock: after a loss they succeed unless another lock is in the way. To overwrite nothing of a later
+     * holder, give them a condition such as {@link Precondition#contentUnchanged}.
+     */
     public BlockingMetroonClient client() {
         return client;
     }
 
     /** Releases the lock, if it still exists. Does not throw: if no node answers, the lock ends by itself. Idempotent. */
     @Override
-    public synchronized void close() {
-        if (over) {
-            return;
+    public void close() {
+        End unused = release();
+    }
+
+    /** As {@link #close}, and tells whether the lock has lasted until now. */
+    public synchronized End release() {
+        End known = end.get();
+        if (known != null) {
+            return known;
         }
         over = true;
+        boolean inTime = !timeLeft().isZero();
+        End found = End.RELEASED;
         try {
             locks.release(path, lock.token());
-        } catch (MetroonException endsByItself) {
-            // Its entry is gone, or no node answered.
+        } catch (MetroonException failure) {
+            found = inTime ? Objects.requireNonNullElse(gone(failure), End.RELEASED) : End.EXPIRED;
         }
+        end.set(found);
+        return found;
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The locks of a cluster, with more choices than {@link BlockingMetroonClient#lock(String)} has. The methods wait for the result and
@@ -56,8 +57,8 @@ public final class Locks {
             Duration ttl,
             Duration remaining) {}
 
-    /** {@code askedNanos} is when the successful request began: the lock's time runs from then at the earliest. */
-    private record Taken(Lock lock, long askedNanos) {}
+    /** {@code term} begins with the successful request: the lock's time runs from then at the earliest. */
+    private record Taken(Lock lock, HeldLock.Term term) {}
 
     Locks(MetroonClient client, ClientOperations operations) {
         this.client = client;
@@ -69,7 +70,7 @@ public final class Locks {
      * entry. Refused with {@code ELOCKED} if another lock is still in the way after the wait.
      */
     public Lock take(MetroonPath path, Options options) {
-        return await(path, options).lock();
+        return await(path, options, System::currentTimeMillis).lock();
     }
 
     /** Same as {@link #take(MetroonPath, Options)}. */
@@ -79,10 +80,14 @@ public final class Locks {
 
     /** As {@link #take(MetroonPath, Options)}, and extends the lock in the background until it is closed. */
     public HeldLock hold(MetroonPath path, Options options) {
-        Taken taken = await(path, options);
+        return hold(path, options, System::currentTimeMillis);
+    }
+
+    HeldLock hold(MetroonPath path, Options options, LongSupplier wallMillis) {
+        Taken taken = await(path, options, wallMillis);
         BlockingMetroonClient holder = new BlockingMetroonClient(
                 client, operations.holding(taken.lock().token()));
-        return HeldLock.keepAlive(this, holder, path, taken.lock(), taken.askedNanos());
+        return HeldLock.keepAlive(this, holder, path, taken.lock(), taken.term(), wallMillis);
     }
 
     /** Same as {@link #hold(MetroonPath, Options)}. */
@@ -118,15 +123,15 @@ public final class Locks {
         return operations.lock("POST", path, lock.token(), bytes(lasting(lock.ttl())));
     }
 
-    private Taken await(MetroonPath path, Options options) {
+    private Taken await(MetroonPath path, Options options, LongSupplier wallMillis) {
         byte[] request = bytes(
                 lasting(options.ttl()).put("exclusive", options.exclusive()).put("owner", options.owner()));
         long beginNanos = System.nanoTime();
         // Each attempt is a log entry, so a long wait asks less often.
         for (int millis = PAUSE_MILLIS_MIN; ; millis = Math.min(2 * millis, PAUSE_MILLIS_MAX)) {
-            long askedNanos = System.nanoTime();
+            HeldLock.Term term = new HeldLock.Term(wallMillis.getAsLong());
             try {
-                return new Taken(read(Pending.await(() -> operations.lock("POST", path, "", request))), askedNanos);
+                return new Taken(read(Pending.await(() -> operations.lock("POST", path, "", request))), term);
             } catch (RefusedException refused) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - beginNanos);
                 if (!refused.isLocked() || waited.compareTo(options.waitMax()) >= 0) {

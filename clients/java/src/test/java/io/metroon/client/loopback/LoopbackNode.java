@@ -298,8 +298,10 @@ public final class LoopbackNode {
         }
         if (target.startsWith("/v1/locks")) {
             // Every lock is granted; other tests have a real namespace.
+            long seconds =
+                    body.length == 0 ? 1 : json(body).path("timeoutSeconds").asLong();
             ObjectNode lock =
-                    LoopbackTree.JSON.createObjectNode().put("path", "/f").put("timeoutSeconds", 1);
+                    LoopbackTree.JSON.createObjectNode().put("path", "/f").put("timeoutSeconds", seconds);
             return cluster.once(
                     key, () -> new Reply(200, lock.put("token", "urn:uuid:1").put("fence", 7), false));
         }
