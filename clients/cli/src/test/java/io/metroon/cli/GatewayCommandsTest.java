@@ -195,6 +195,70 @@ class GatewayCommandsTest {
         }
     }
 
+    /** Ctrl-Z doesn't reach a command that has a process group of its own. */
+    @Test
+    void commandThatGoesOnAfterCtrlZ_isKilled() throws Exception {
+        Process lock = lockUntilTold("exec sleep 100");
+        List<ProcessHandle> all = lock.descendants().toList();
+        try {
+            signal("STOP", lock.toHandle());
+            for (String name : List.of("TSTP", "TTIN", "TTOU")) {
+                signal(name, watchdog(lock));
+            }
+
+            await().atMost(Duration.ofSeconds(30)).until(() -> !runs("command"));
+        } finally {
+            all.forEach(ProcessHandle::destroyForcibly);
+            lock.destroyForcibly();
+        }
+    }
+
+    /** As in a container that was paused, and whose command ends before anybody can stop it. */
+    @Test
+    void commandThatOutlivedItsLock_fails_althoughItExitedWithZero() throws Exception {
+        Process lock = lockUntilTold("sleep 6");
+        ProcessHandle watchdog = watchdog(lock);
+        try {
+            signal("STOP", lock.toHandle());
+            signal("STOP", watchdog);
+            Files.createFile(home.resolve("go"));
+            await().atMost(Duration.ofMinutes(1)).until(() -> !runs("command"));
+            gateway.clockMillis.addAndGet(60_000);
+            done("lock", "-w", "30s", "/job");
+            signal("CONT", lock.toHandle());
+
+            assertThat(lock.waitFor(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(lock.exitValue()).isEqualTo(ExitCode.REFUSED);
+            assertThat(lock.getErrorStream()).asString(StandardCharsets.UTF_8).contains("(ELOCKED)");
+        } finally {
+            watchdog.destroyForcibly();
+            lock.destroyForcibly();
+        }
+    }
+
+    /** Starts a command under a lock of six seconds, which goes on with {@code then} once the file "go" exists. */
+    private Process lockUntilTold(String then) throws IOException {
+        String script = "cd " + home + "; sleep 1; echo $$ > command; until [ -e go ]; do sleep 0.1; done; " + then;
+        Process lock = process(environment(), "lock", "--ttl", "6s", "/job", "sh", "-c", script);
+        Path id = home.resolve("command");
+        await().atMost(Duration.ofMinutes(1)).until(() -> Files.exists(id) && Files.size(id) > 0);
+        return lock;
+    }
+
+    private static ProcessHandle watchdog(Process lock) {
+        return lock.children()
+                .filter(child -> child.info().command().orElse("").endsWith("/java"))
+                .findAny()
+                .orElseThrow();
+    }
+
+    private static void signal(String name, ProcessHandle process) throws Exception {
+        assertThat(new ProcessBuilder("sh", "-c", "kill -" + name + " " + process.pid())
+                        .start()
+                        .waitFor())
+                .isZero();
+    }
+
     /** Whether the process runs whose id is in a file. */
     private boolean runs(String file) throws IOException {
         String id = Files.readString(home.resolve(file)).strip();

@@ -6,9 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 
 /**
  * The processes of a command that runs under a lock: the command, its descendants, and on Linux all that have the
@@ -22,6 +24,9 @@ final class CommandProcesses {
 
     private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+    /** How long a killed process may take to end. */
+    private static final long KILL_NANOS = TimeUnit.SECONDS.toNanos(2);
+
     private final String variable;
     /** Parents before their children: a shell must get TERM before it sees its child end. */
     private final Set<ProcessHandle> known = new LinkedHashSet<>();
@@ -34,8 +39,11 @@ final class CommandProcesses {
         known.add(command);
     }
 
-    /** Sends TERM to all, and KILL to those that run after the grace period, or that were started meanwhile. */
-    synchronized void stop(Duration grace) {
+    /**
+     * Sends TERM to all, and KILL to those that run after the grace period, or that were started meanwhile. Returns the ids of those
+     * that still run, such as another user's.
+     */
+    synchronized List<Long> stop(Duration grace) {
         long deadline = System.nanoTime() + Math.min(grace.toNanos(), GRACE_MAX.toNanos());
         boolean unused = find();
         known.forEach(ProcessHandle::destroy);
@@ -46,6 +54,20 @@ final class CommandProcesses {
         do {
             known.forEach(ProcessHandle::destroyForcibly);
         } while (find());
+        deadline = System.nanoTime() + KILL_NANOS;
+        while (System.nanoTime() - deadline < 0 && known.stream().anyMatch(CommandProcesses::runs)) {
+            LockSupport.parkNanos(CHECK_NANOS);
+        }
+        return known.stream()
+                .filter(CommandProcesses::runs)
+                .map(ProcessHandle::pid)
+                .toList();
+    }
+
+    /** Tells of the processes that {@link #stop} has returned. */
+    static String describe(List<Long> survivors) {
+        return "these processes of the command could not be stopped: "
+                + survivors.stream().map(String::valueOf).collect(Collectors.joining(", "));
     }
 
     /** Returns whether there are processes that were not known. */

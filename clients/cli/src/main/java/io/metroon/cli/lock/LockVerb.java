@@ -5,6 +5,7 @@ import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
+import io.metroon.client.HeldLock;
 import io.metroon.client.Locks;
 import io.metroon.client.Locks.Lock;
 import io.metroon.client.MetroonClient;
@@ -128,7 +129,9 @@ public final class LockVerb implements Callable<Integer> {
                 print.line(taken.token());
             } else {
                 print.out().flush();
-                return new LockedProcess(path, locks.hold(path, options), life).run(program);
+                HeldLock held = locks.hold(path, options);
+                return new LockedProcess(path, held, life, new CommandProcesses(held.token()), print::failure)
+                        .run(program);
             }
             return ExitCode.DONE;
         }

@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * A command that runs only while a lock is held. The lock is extended in time. If that fails, the command gets TERM when
@@ -27,22 +28,28 @@ final class LockedProcess {
     private final HeldLock lock;
     private final Duration ttl;
     private final CommandProcesses processes;
+    private final Consumer<Exception> warnings;
 
     private boolean exiting;
 
+    /** Whether processes have survived KILL. The lock then keeps others out until it expires. */
+    private boolean survived;
+
     /** For a lock that was just taken, and that lasts for {@code ttl} after each extension. */
-    LockedProcess(MetroonPath path, HeldLock lock, Duration ttl) {
+    LockedProcess(
+            MetroonPath path, HeldLock lock, Duration ttl, CommandProcesses processes, Consumer<Exception> warnings) {
         this.path = path;
         this.lock = lock;
         this.ttl = ttl;
-        processes = new CommandProcesses(lock.token());
+        this.processes = processes;
+        this.warnings = warnings;
     }
 
     /**
      * Runs a command with the streams of this process, releases the lock, and returns the command's exit code.
      *
      * @throws IOException if the command can't be started
-     * @throws RefusedException {@code ELOCKED} if the lock was lost and the command stopped
+     * @throws RefusedException {@code ELOCKED} if the lock was lost and the command stopped, or if it has expired unnoticed
      */
     int run(List<String> command) throws IOException, InterruptedException {
         Thread atExit = new Thread(this::exit);
@@ -54,9 +61,9 @@ final class LockedProcess {
             int code = await(process, watchdog);
             if (code > SIGNALLED && code <= SIGNALLED + SIGNALS) {
                 // It could not wait for its children, which would work beside the next holder.
-                processes.stop(allowed());
+                stopAndWarn();
             }
-            release(); // waits until a stop has ended the children too, for which the watchdog stays
+            finish(code); // waits until a stop has ended the children too, for which the watchdog stays
             return code;
         } finally {
             release();
@@ -95,13 +102,46 @@ final class LockedProcess {
     /** This process was told to stop. */
     private synchronized void exit() {
         exiting = true;
-        processes.stop(allowed());
+        stopAndWarn();
         release();
+    }
+
+    private synchronized List<Long> stop() {
+        List<Long> survivors = processes.stop(allowed());
+        survived = !survivors.isEmpty();
+        return survivors;
+    }
+
+    private void stopAndWarn() {
+        List<Long> survivors = stop();
+        if (!survivors.isEmpty()) {
+            warnings.accept(aboutLock("is left to expire, because " + CommandProcesses.describe(survivors)));
+        }
+    }
+
+    /** Releases the lock of a command that has ended, and reports if the lock has ended first. */
+    private synchronized void finish(int code) {
+        if (exiting || survived) {
+            return;
+        }
+        HeldLock.End end = lock.release();
+        if (end == HeldLock.End.EXPIRED && code == 0) {
+            throw aboutLock("has expired, and the command may have run without it");
+        } else if (end == HeldLock.End.REMOVED) {
+            // No failure: the command may have done that itself, as its last step.
+            warnings.accept(aboutLock("ended before the command, as by --release or by replacing its entry"));
+        }
+    }
+
+    private RefusedException aboutLock(String what) {
+        return new RefusedException(ErrorCode.ELOCKED, 423, path, "the lock of " + path + " " + what);
     }
 
     /** Synchronized, so that the end of the command doesn't release the lock while {@link #exit} waits for its children. */
     private synchronized void release() {
-        lock.close();
+        if (!survived) {
+            lock.close();
+        }
     }
 
     private int await(Process process, Watchdog watchdog) throws InterruptedException {
@@ -112,9 +152,9 @@ final class LockedProcess {
             boolean succeeded = ended && process.exitValue() == 0;
             // A command that failed may have been stopped by the watchdog.
             if (!succeeded && isLost(ended)) {
-                processes.stop(allowed());
-                throw new RefusedException(
-                        ErrorCode.ELOCKED, 423, path, "the lock of " + path + " was lost, and the command was stopped");
+                List<Long> survivors = stop();
+                throw aboutLock("was lost, and "
+                        + (survivors.isEmpty() ? "the command was stopped" : CommandProcesses.describe(survivors)));
             }
         }
         return process.exitValue();

@@ -8,9 +8,11 @@ import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * A second, small process that stops the command when {@code metroon lock} can't: because it was killed, or hangs until
@@ -20,6 +22,10 @@ import java.util.concurrent.TimeUnit;
  */
 public final class Watchdog implements AutoCloseable {
     private static final String END = "";
+    private static final long CHECK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+    /** Longer than the parent waits for an extension after the wall clock has jumped. */
+    private static final long CONFIRM_NANOS = TimeUnit.SECONDS.toNanos(4);
 
     private final Process process;
 
@@ -29,11 +35,11 @@ public final class Watchdog implements AutoCloseable {
 
     /** Starts the process, and waits until it runs. */
     static Watchdog start(String token) throws IOException {
-        // Signals for the whole process group, as from Ctrl-C or a closed terminal, must not end it.
+        // Signals for the whole process group, as from Ctrl-C, Ctrl-Z or a closed terminal, must not end or stop it.
         ProcessBuilder builder = new ProcessBuilder(
                         "/bin/sh",
                         "-c",
-                        "trap '' HUP INT QUIT TERM; exec \"$@\"",
+                        "trap '' HUP INT QUIT TERM TSTP TTIN TTOU; exec \"$@\"",
                         "sh",
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xrs",
@@ -108,6 +114,12 @@ public final class Watchdog implements AutoCloseable {
         CommandProcesses command = new CommandProcesses(lines.take());
         System.out.write(0);
         System.out.flush();
+        watchOver(command, lines, System::currentTimeMillis);
+    }
+
+    /** Follows the lines after the token, and then stops the command. */
+    static void watchOver(CommandProcesses command, BlockingQueue<String> lines, LongSupplier wallMillis)
+            throws InterruptedException {
         long deadline = System.nanoTime();
         String line = lines.take();
         if (!line.equals(END)) {
@@ -115,10 +127,21 @@ public final class Watchdog implements AutoCloseable {
             line = lines.take();
         }
         while (line != null && !line.equals(END)) {
-            deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Long.parseLong(line));
-            line = lines.poll(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
+            long millis = Long.parseLong(line);
+            long wallDeadline = wallMillis.getAsLong() + millis;
+            deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(millis);
+            do {
+                // The machine was suspended, or its clock was set. In that case the parent soon allows more.
+                if (wallMillis.getAsLong() >= wallDeadline && deadline - System.nanoTime() > CONFIRM_NANOS) {
+                    deadline = System.nanoTime() + CONFIRM_NANOS;
+                }
+                line = lines.poll(Math.min(CHECK_NANOS, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+            } while (line == null && System.nanoTime() - deadline < 0);
         }
-        command.stop(Duration.ofNanos(deadline - System.nanoTime()));
+        List<Long> survivors = command.stop(Duration.ofNanos(deadline - System.nanoTime()));
+        if (!survivors.isEmpty()) {
+            System.err.println("metroon: the lock ends, and " + CommandProcesses.describe(survivors));
+        }
     }
 
     private static void read(BlockingQueue<String> lines) {
