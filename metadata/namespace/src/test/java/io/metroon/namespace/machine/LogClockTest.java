@@ -152,4 +152,18 @@ class LogClockTest {
         pass(59_999);
         assertThat(propose(NOW, lock("yours", 1_000), null).reply()).isInstanceOf(Refusal.class);
     }
+
+    /** The limit that ADR 12 names: a node that has restarted after 45 quiet seconds stamps a lock with its own time. */
+    @Test
+    void nodeLessThanAMinuteAhead_keepsItsTime_andEndsALockEarly() {
+        propose(NOW, Tester.file("/f"), null);
+        pass(45_000);
+        byte[] restarted = CommandCodec.encode(lock("mine", 60_000), null, NOW);
+        node.namespace.apply(node.namespace.revision() + 1, NOW, restarted);
+
+        pass(14_999);
+        assertThat(propose(NOW, lock("yours", 1_000), null).reply()).isInstanceOf(Refusal.class);
+        pass(1);
+        assertThat(propose(NOW, lock("yours", 1_000), null).reply()).isInstanceOf(Reply.Locked.class);
+    }
 }
