@@ -34,8 +34,8 @@ public record ClusterDirectory(Path path) {
     private static final String LOCK = "cluster.lock";
     /** A node's directory, also one that a replacement or a recovery has set aside. */
     private static final Pattern NODE = Pattern.compile("node-\\d+(\\.lost|(\\.old)*)");
-    /** What commands of any release put here besides the nodes and the lock, and what they leave of it when killed. */
-    private static final Pattern OTHERS = Pattern.compile("cluster\\.json(\\.new|\\.tmp)?|certs"
+    /** What commands and recipes of any release put here besides the nodes and the lock, and what they leave of it when killed. */
+    private static final Pattern OTHERS = Pattern.compile("cluster\\.json(\\.new|\\.tmp)?|certs|\\.curlrc"
             + "|root\\.token|archive-location|s3-port|s3\\.key"
             + "|\\.(root\\.token|archive-location|s3-port|s3\\.key)\\.unfinished-\\d+");
 
@@ -73,14 +73,27 @@ public record ClusterDirectory(Path path) {
     }
 
     /** The file of a copy names the processes of the original. */
-    private ClusterFile withOwnProcesses(ClusterFile listed) throws IOException {
+    private ClusterFile withOwnProcesses(ClusterFile listed) {
         ClusterFile cluster = listed;
         for (ClusterFile.Node node : listed.nodes()) {
-            if (node.pid() != null && new DirectoryMark(NodeDirectory.of(path, node.id())).isCopy()) {
+            if (runsInTheOriginal(node)) {
                 cluster = cluster.with(node.withoutProcess());
             }
         }
         return cluster;
+    }
+
+    /** In doubt a process belongs here: a move to another file system also makes a copy, and leaves no other place to stop it from. */
+    private boolean runsInTheOriginal(ClusterFile.Node node) {
+        NodeDirectory home = NodeDirectory.of(path, node.id());
+        Optional<Path> config = node.running().flatMap(ProcessIdentity::alive).flatMap(NodeProcess::configOf);
+        try {
+            return config.isPresent()
+                    && !Files.isSameFile(config.get(), home.config())
+                    && new DirectoryMark(home).isCopy();
+        } catch (IOException goneOrUnreadable) {
+            return false;
+        }
     }
 
     /** Whether a new cluster can be created here. */

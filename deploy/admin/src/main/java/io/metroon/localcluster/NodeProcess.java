@@ -79,6 +79,14 @@ final class NodeProcess {
         return command;
     }
 
+    /** The configuration file in the {@link #command} of a process, if the system tells it. */
+    static Optional<Path> configOf(ProcessHandle process) {
+        return process.info()
+                .arguments()
+                .filter(arguments -> arguments.length > 0)
+                .map(arguments -> Path.of(arguments[arguments.length - 1]));
+    }
+
     /** Huge pages save an eighth of a node's processor time in a virtual machine. Only JVMs for Linux know the option. */
     private static boolean hasHugePages() throws IOException {
         return Files.isReadable(HUGE_PAGES) && !Files.readString(HUGE_PAGES).contains("[never]");

@@ -9,12 +9,15 @@ import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What {@code up} and {@code down} refuse before they start or stop anything. */
 class LocalClusterTest {
@@ -153,6 +156,7 @@ class LocalClusterTest {
                 "node-12.lost/secret",
                 "certs/ca.key",
                 "root.token",
+                ".curlrc",
                 ".root.token.unfinished-123",
                 "archive-location",
                 "s3-port",
@@ -212,6 +216,25 @@ class LocalClusterTest {
                     .matches(refusal -> refusal.code().equals("EBUSY"));
         }
         assertThat(secret).exists();
+    }
+
+    /** After a move to another file system, after a restore of files into the node's directory, and with a damaged mark. */
+    @ParameterizedTest
+    @CsvSource({"true, 1 2001-01-01T00:00:00Z", "false, 1 2001-01-01T00:00:00Z", "false, \u00ff"})
+    void down_stopsANodeThatHasNoOtherDirectory_whateverItsMarkSays(boolean moved, String mark) throws Exception {
+        Files.writeString(put("node-1/place"), mark, StandardCharsets.ISO_8859_1);
+        Path config =
+                NodeDirectory.of(moved ? parent.resolve("gone") : data(), 1).config();
+        Process process = new ProcessBuilder("sh", "-c", "read line", "sh", config.toString()).start();
+        try {
+            ClusterFile.Node node = new ClusterFile.Node(1, Address.loopback(1), Address.loopback(2), null, null)
+                    .ranBy(ProcessIdentity.of(process.pid()).orElseThrow());
+            new ClusterFile(1, "00", "paxos", true, List.of(node)).write(data());
+
+            assertThat(cluster().down(false)).singleElement().asString().startsWith("Stopped node 1");
+        } finally {
+            process.destroyForcibly();
+        }
     }
 
     @Test

@@ -159,8 +159,29 @@ class LauncherTest {
     }
 
     @Test
+    void aWrapperOfJava_inADirectoryBin_runsTheCommand() throws IOException {
+        Path wrappers = Files.createDirectories(temporary.resolve("local/bin"));
+        Path calls = temporary.resolve("calls");
+        script(
+                wrappers.resolve("java"),
+                "echo \"$*\" >>'" + calls + "'; exec '" + System.getProperty("java.home") + "/bin/java' \"$@\"");
+
+        Launcher.run(
+                Path.of("/usr/bin/env"),
+                List.of(
+                        "JAVA_HOME=",
+                        "PATH=" + wrappers + ":/usr/bin:/bin",
+                        Launcher.home().resolve("bin/metroon").toString(),
+                        "--version"));
+
+        assertThat(calls).content().contains(" --version");
+    }
+
+    @Test
     void withAShimThatHasNoJdk_namesIt() throws Exception {
-        script(bin.resolve("java"), "echo 'No version is set' >&2; exit 126");
+        Path shim = Files.createDirectories(temporary.resolve("asdf/shims")).resolve("java");
+        script(shim, "echo 'No version is set' >&2; exit 126");
+        Files.createSymbolicLink(bin.resolve("java"), shim);
         refused(
                 Map.of(),
                 "metroon: " + bin.resolve("java") + " doesn't start a JDK: install one, 17 to 25, or set JAVA_HOME.");

@@ -32,13 +32,16 @@ public final class DirectoryLock implements AutoCloseable {
         return new DirectoryLock(channel);
     }
 
-    /** Whether a node holds the lock now. Creates nothing. */
+    /** Whether a node holds the lock now; false if this user may not read it. Creates nothing. */
     public static boolean isHeld(Path file) throws IOException {
-        if (!Files.exists(file)) {
+        if (!Files.isReadable(file)) {
             return false;
         }
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
-            return !tryLock(channel);
+        // A shared lock needs no right to write, which a failed disk may have lost.
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+        } catch (OverlappingFileLockException inThisProcess) {
+            return true;
         }
     }
 
