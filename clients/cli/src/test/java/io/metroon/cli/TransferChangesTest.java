@@ -146,6 +146,17 @@ class TransferChangesTest {
         assertThat(fs.stat("/in/sparse").mtime()).isEqualTo(Instant.EPOCH);
     }
 
+    @Test
+    void import_addsNoZerosToAFileWithHolesThatShrinks() throws Exception {
+        try (RandomAccessFile open = new RandomAccessFile(oldFile("sparse", 10).toFile(), "rw")) {
+            open.setLength(8 << 20);
+
+            exitsAfter(ExitCode.DONE, () -> open.setLength(5), "sparse", "import", source, "/in");
+        }
+
+        assertThat(fs.stat("/in/sparse").size()).isEqualTo(5);
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void import_storesNoOtherFileThatTakesTheName(boolean bySymlink) throws Exception {

@@ -38,6 +38,7 @@ final class SparseImport implements AutoCloseable {
     long copy(LocalEntry local, MetroonPath path, Attributes attributes) throws IOException {
         Outcome.Done unused = client.blocking().execute(ImportPipeline.directory(path.parent()));
         long written = 0;
+        long dataEnd = 0;
         ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
         try (FileChannel from = local.content().channel();
                 LibC.Holes holes = LibC.holes(local.path());
@@ -48,13 +49,17 @@ final class SparseImport implements AutoCloseable {
                 for (long end = holes.nextHole(at, local.size()); at < end; ) {
                     int length = from.read(piece.clear().limit((int) Math.min(PIECE_BYTES, end - at)), at);
                     if (length < 0) {
-                        at = local.size(); // it has become shorter, and the rest stays a hole
+                        at = local.size(); // it has become shorter
                         break;
                     }
                     to.write(at, piece.flip());
                     at += length;
                     written += length;
+                    dataEnd = at;
                 }
+            }
+            if (from.size() < local.size()) {
+                Stat unusedCut = to.truncate(Math.max(from.size(), dataEnd));
             }
         }
         client.blocking().setAttributes(path, attributes);
