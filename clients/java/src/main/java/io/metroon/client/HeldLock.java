@@ -161,9 +161,11 @@ public final class HeldLock implements AutoCloseable {
         if (last.doubted.compareAndSet(false, true)) {
             extend(last.checked::complete);
         }
-        boolean unused = last.checked
-                .completeOnTimeout(false, CONFIRM_SECONDS, TimeUnit.SECONDS)
-                .join();
+        if (!VertxStreams.isOnEventLoop()) {
+            boolean unused = last.checked
+                    .completeOnTimeout(false, CONFIRM_SECONDS, TimeUnit.SECONDS)
+                    .join();
+        }
     }
 
     /**
@@ -184,7 +186,8 @@ public final class HeldLock implements AutoCloseable {
 
     /**
      * How long this lock is still held if no further extension succeeds; zero if it may have ended. After the wall clock has jumped
-     * ahead, as in a suspend, it extends the lock and waits up to three seconds for the answer. Without one, the jump counts as time.
+     * ahead, as in a suspend, it extends the lock and waits up to three seconds for the answer, except on an event loop.
+     * Without one, the jump counts as time.
      */
     public Duration remaining() {
         confirmAfterJump();

@@ -5,7 +5,10 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.loopback.Fault;
 import io.metroon.client.loopback.LoopbackCluster;
+import io.vertx.core.Vertx;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -58,10 +61,33 @@ class HeldLockTest {
         try (LoopbackCluster cluster = LoopbackCluster.start(1);
                 MetroonClient client = connect(cluster);
                 HeldLock lock = holdForAnHour(client)) {
-            cluster.node(1).fail(Fault.HANG_BEFORE);
+            cluster.node(1).fail(Collections.nCopies(20, Fault.HANG_BEFORE).toArray(Fault[]::new));
             wallMillis.addAndGet(Duration.ofMinutes(40).toMillis());
 
             assertThat(lock.remaining()).isEqualTo(Duration.ofMinutes(20));
+        }
+    }
+
+    @Test
+    void onAnEventLoop_theExtensionIsNotAwaited() {
+        Vertx vertx = Vertx.vertx();
+        try (LoopbackCluster cluster = LoopbackCluster.start(1);
+                MetroonClient client = MetroonClient.builder()
+                        .endpoints(cluster.endpoints())
+                        .discovery(false)
+                        .attemptTimeout(Duration.ofSeconds(2))
+                        .build();
+                HeldLock lock = holdForAnHour(client)) {
+            cluster.node(1).fail(Fault.HANG_BEFORE);
+            wallMillis.addAndGet(Duration.ofMinutes(40).toMillis());
+            CompletableFuture<Duration> seen = new CompletableFuture<>();
+
+            vertx.runOnContext(now -> seen.complete(lock.remaining()));
+
+            assertThat(seen).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Duration.ofMinutes(20));
+            await().until(() -> lock.remaining().toMinutes() > 50);
+        } finally {
+            vertx.close().await();
         }
     }
 
@@ -104,6 +130,7 @@ class HeldLockTest {
 
             assertThat(lock.release()).isEqualTo(HeldLock.End.RELEASED);
             assertThat(cluster.node(1).requests()).endsWith("DELETE /v1/locks/f", "DELETE /v1/locks/f");
+            assertThat(cluster.effects()).as("the lock, and one release").isEqualTo(2);
         }
     }
 
