@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 /** Snapshots of directories. Every directory can have some, so it makes no difference whether HDFS' clients allow them. */
 final class SnapshotOperations {
     private static final int WRITE = 2;
-    private static final int PAGE_DIFFERENCES = 10_000;
+    private static final int PAGE_DIFFERENCES = 2_000;
     /** A report is one document, which is held in memory. */
     private static final int DIFFERENCES_MAX = 100_000;
     /**
