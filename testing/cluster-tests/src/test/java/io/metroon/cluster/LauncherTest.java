@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * When {@code deploy/metroon} builds. On machines that lack something it says what, in one sentence, and changes nothing. Each
@@ -142,10 +144,14 @@ class LauncherTest {
     }
 
     /** As those of asdf, jenv and mise. */
-    @Test
-    void aShimOfJava_leadsToItsJdk() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"asdf/shims/java", "bin/mise"})
+    void aShimOfJava_leadsToItsJdk(String program) throws IOException {
         Path shims = Files.createDirectory(temporary.resolve("shims"));
-        script(shims.resolve("java"), "exec '" + System.getProperty("java.home") + "/bin/java' \"$@\"");
+        Files.createDirectories(temporary.resolve("asdf/shims"));
+        script(temporary.resolve(program), "exec '" + System.getProperty("java.home") + "/bin/java' \"$@\"");
+        Files.createSymbolicLink(shims.resolve("java"), temporary.resolve(program));
+        script(bin.resolve("java"), "exit 1");
 
         Launcher.Result result = Launcher.run(
                 Path.of("/usr/bin/env"),
