@@ -31,6 +31,9 @@ final class MountLogin implements AutoCloseable {
     private static final int TOKEN_BYTES_MAX = 64 << 10;
     private static final int CHECK_SECONDS = 10;
     private static final long REFUSAL_NANOS = TimeUnit.MINUTES.toNanos(1);
+    /** Tokens that are made with one token end with it, but their times are read one after the other. */
+    private static final Duration SAME_END = Duration.ofMinutes(1);
+
     private static final Pattern OF_CLUSTER = Pattern.compile("metroon_(\\d{1,18})_.*");
 
     private final MountLog log;
@@ -205,7 +208,7 @@ final class MountLogin implements AutoCloseable {
                 served.requireServable(other);
                 // The file may have been reused for the token of a short job.
                 Duration present = left(client, token.orElse("")).orElse(Duration.ZERO);
-                if (left(other, next).orElse(present).compareTo(present) < 0) {
+                if (left(other, next).orElse(present).compareTo(present.minus(SAME_END)) < 0) {
                     throw new IOException("it ends before the present one");
                 }
             }
