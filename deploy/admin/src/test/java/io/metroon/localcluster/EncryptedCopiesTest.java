@@ -174,6 +174,7 @@ class EncryptedCopiesTest {
                     .contains("is not encrypted");
             assertThat(restore(source, "--identity", identity)).startsWith("1 ").contains("is not encrypted");
             assertThat(run(verb, source, "--identity", identity, "--plain")).startsWith("0 ");
+            assertThat(restore(source, "--plain")).startsWith("0 ").contains("does not encrypt");
         });
     }
 

@@ -33,6 +33,10 @@ final class IdentityOption {
         return read;
     }
 
+    boolean acceptsPlain() {
+        return plain;
+    }
+
     Archive archive(String location) throws IOException {
         Archive archive = Archive.open(location, identities(), plain);
         if (expectsEncryption() && archive.openedKeys().isEmpty()) {

@@ -258,6 +258,8 @@ public final class RestoreCommand extends LocalCommand {
         }
         if (!restored.recipients().isEmpty()) {
             lines.add("The new cluster encrypts for " + String.join(" and ", restored.recipients()));
+        } else if (identity.acceptsPlain()) {
+            lines.add("The new cluster does not encrypt: for that, restore with --recipient");
         }
         if (restored.kept().chunks() > 0) {
             lines.add("Content: " + restored.kept().chunks() + " chunks, "
