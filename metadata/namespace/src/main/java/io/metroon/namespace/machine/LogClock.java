@@ -9,6 +9,10 @@ import java.util.function.LongSupplier;
  * runs, independently of the nodes' wall clocks: each command carries {@link #nowMillis} of the node that proposed it,
  * and the clock never goes back. So it is correct at every command, even after a long quiet period.
  *
+ * <p>An entry's time can lag behind this node's for two reasons, which look alike. The entry took that long from proposal to apply. Or it
+ * has the time of a node that has restarted, and counts from the entry before. A node that kept its own time would then end a new lock
+ * early. One that always took the entry's time would stop the clock on a slow disk. So a node takes over a lag, but not often.
+ *
  * <p>Without {@code Feature.LOG_CLOCK} it follows the time stamps of entries instead, by at most {@link #STEP_MILLIS_MAX}
  * an entry, or {@link #CATCH_UP_MILLIS_MAX} for a {@link Command.Reclaim}.
  */
@@ -16,11 +20,18 @@ final class LogClock {
     static final long STEP_MILLIS_MAX = 2_000;
     static final long CATCH_UP_MILLIS_MAX = 60_000;
 
-    /** Longer than an entry takes from proposal to apply. */
-    private static final long AHEAD_MILLIS_MAX = 60_000;
+    /** A lag up to this is taken for the latency of the entry. */
+    private static final long USUAL_LATENCY_MILLIS = 1_000;
+
+    /** Longer than an entry takes from proposal to apply, so a larger lag is always taken over. */
+    private static final long LATENCY_MILLIS_MAX = 60_000;
+
+    /** After a lag between the two, the next waits for this multiple of it. So slow entries cost the clock a tenth at most. */
+    private static final int WAIT_PER_LAG = 10;
 
     private final LongSupplier nanoTime;
     private volatile Reading newest;
+    private long nextLagNanos;
 
     /** The log clock's value at a time of this node's monotonic clock. */
     private record Reading(long clockMillis, long nanos) {
@@ -33,16 +44,18 @@ final class LogClock {
     LogClock(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
         newest = new Reading(0, nanoTime.getAsLong());
+        nextLagNanos = newest.nanos();
     }
 
     /** Called after applying an entry that carries the time, with the log clock's new value. Apply thread only. */
     void read(long clockMillis) {
         long nanos = nanoTime.getAsLong();
-        long expected = newest.after(nanos);
-        // Entries are applied shortly after their proposal, so the reading furthest ahead is the most accurate. If this
-        // node is far ahead of the entry, the others have restarted and count from a later moment: follow them.
-        if (clockMillis > expected || clockMillis < expected - AHEAD_MILLIS_MAX) {
+        long lag = newest.after(nanos) - clockMillis;
+        if (lag < 0 || lag > LATENCY_MILLIS_MAX) {
             newest = new Reading(clockMillis, nanos);
+        } else if (lag > USUAL_LATENCY_MILLIS && nanos - nextLagNanos >= 0) {
+            newest = new Reading(clockMillis, nanos);
+            nextLagNanos = nanos + TimeUnit.MILLISECONDS.toNanos(WAIT_PER_LAG * lag);
         }
     }
 

@@ -15,6 +15,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogClockTest {
     private static final long NOW = Tester.STAMP;
@@ -153,17 +155,34 @@ class LogClockTest {
         assertThat(propose(NOW, lock("yours", 1_000), null).reply()).isInstanceOf(Refusal.class);
     }
 
-    /** The limit that ADR 12 names: a node that has restarted after 45 quiet seconds stamps a lock with its own time. */
+    /** A node that has restarted after 45 quiet seconds, and has no report of the others yet, stamps a lock with its own time. */
     @Test
-    void nodeLessThanAMinuteAhead_keepsItsTime_andEndsALockEarly() {
+    void lockWithTheLaggingTimeOfARestartedNode_lastsForItsTimeout() {
         propose(NOW, Tester.file("/f"), null);
         pass(45_000);
         byte[] restarted = CommandCodec.encode(lock("mine", 60_000), null, NOW);
         node.namespace.apply(node.namespace.revision() + 1, NOW, restarted);
 
-        pass(14_999);
+        pass(59_999);
         assertThat(propose(NOW, lock("yours", 1_000), null).reply()).isInstanceOf(Refusal.class);
         pass(1);
         assertThat(propose(NOW, lock("yours", 1_000), null).reply()).isInstanceOf(Reply.Locked.class);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"10, 1.0", "1000, 1.0", "1001, 0.9", "5000, 0.9", "60000, 0.9"})
+    void entriesThatAreAppliedLate_slowTheClockByAtMostATenth(long latencyMillis, double rate) {
+        AtomicLong nanos = new AtomicLong();
+        LogClock clock = new LogClock(nanos::get);
+        clock.read(NOW);
+        int entries = 1_000;
+        for (int entry = 0; entry < entries; entry++) {
+            long proposed = clock.nowMillis();
+            nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(latencyMillis));
+            clock.read(proposed);
+        }
+
+        long elapsed = entries * latencyMillis;
+        assertThat(clock.nowMillis() - NOW).isBetween(Math.round(rate * elapsed), elapsed);
     }
 }
