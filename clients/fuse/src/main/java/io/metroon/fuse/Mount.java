@@ -486,7 +486,7 @@ public final class Mount {
         return parts != null && parts.isReadOnlyAfterCrash();
     }
 
-    /** Waits until the changes that delegations have answered so far are stored, however long the cluster is away. */
+    /** Waits until the changes that delegations have answered so far are stored, however long the cluster is away, and until those of killed programs have ended. */
     public void awaitStored() throws LostChangesException {
         Volume parts = volume;
         if (parts != null) {

@@ -46,7 +46,6 @@ import io.metroon.fuse.plain.Owners;
 import io.metroon.fuse.plain.Reasons;
 import io.metroon.fuse.plain.Remote;
 import io.metroon.fuse.plain.Request;
-import io.metroon.fuse.plain.UntoldLosses;
 import io.metroon.fuse.restart.Descriptors;
 import io.metroon.fuse.restart.InheritedNodes;
 import io.metroon.fuse.restart.Lanes;
@@ -93,7 +92,7 @@ final class Volume {
     private final SharedState state;
     private final Lanes lanes;
     private final OpenFiles files;
-    private final UntoldLosses untold;
+    private final Remote remote;
     private final DiskCache disk;
     private final Reasons reasons;
     private final Identity identity;
@@ -156,8 +155,7 @@ final class Volume {
         DelegatedRemote delegated = delegations == null
                 ? null
                 : new DelegatedRemote(client.blocking(), features, files, cache, delegations, failures);
-        Remote remote = delegated == null ? new Remote(client.blocking(), features, files, cache, failures) : delegated;
-        untold = remote.untold;
+        remote = delegated == null ? new Remote(client.blocking(), features, files, cache, failures) : delegated;
         Inodes inodes = new Inodes(cache, remote, owners);
         MetroonClient sure = client.reading(ReadMode.LINEARIZABLE);
         reasons = new Reasons(
@@ -195,7 +193,6 @@ final class Volume {
     }
 
     private FileSystem plain(Inodes inodes, KernelCache kernel, Invalidator invalidator, Mount.Settings settings) {
-        Remote remote = inodes.remote();
         BoundedReads bounded = new BoundedReads(inodes, reasons, disk);
         return new FileSystem(
                 cache,
@@ -352,11 +349,17 @@ final class Volume {
         if (lost.isPresent()) {
             throw exception(lost.get());
         }
+        try {
+            remote.awaitAbandonedChanges();
+        } catch (ErrnoException interrupted) {
+            throw new LostChangesException("the wait for the last changes was interrupted", interrupted);
+        }
         requireNoUntoldLoss();
     }
 
     private void requireNoUntoldLoss() throws LostChangesException {
-        List<String> paths = untold.describe();
+        Restartable outer = restartable;
+        List<String> paths = remote.untold.describe(outer == null ? List.of() : outer.untoldLosses());
         if (!paths.isEmpty()) {
             String others = paths.size() == 1 ? "" : " and " + (paths.size() - 1) + " more";
             throw new LostChangesException(

@@ -620,6 +620,9 @@ class RestartTest {
                         return "made";
                     }))
                     .isEqualTo(afterClose);
+            if (afterClose.equals("EROFS")) {
+                assertThatThrownBy(here::sync).hasMessage("EIO");
+            }
         }
     }
 
@@ -635,6 +638,25 @@ class RestartTest {
             assertThat(rest.stat("/mapped").size()).isEqualTo(4);
             assertThatThrownBy(() -> here.kernel.writeBack(output, "page")).hasMessage("EIO");
             assertThatThrownBy(() -> here.kernel.mkdir(ROOT, "DONE")).hasMessage("EROFS");
+            assertThatThrownBy(here::sync).hasMessage("EIO");
+        }
+    }
+
+    /** The kernel drops a page whose write fails, and munmap(2) succeeds. */
+    @Test
+    void aCrashWhileMappedPagesAreWritten_stopsAllChanges() throws IOException {
+        try (Machine here = mount(false)) {
+            var mapped = here.kernel.open(ROOT, "mapped", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.network.holdChanges();
+            var pages = CompletableFuture.runAsync(() -> here.kernel.writeBack(mapped, "page"));
+            await().atMost(Duration.ofMinutes(1)).until(here.network::holds);
+
+            here.restart(true, here.network::release);
+
+            await().atMost(Duration.ofMinutes(1)).until(pages::isDone);
+            assertThatThrownBy(() -> here.kernel.mkdir(ROOT, "DONE")).hasMessage("EROFS");
+            assertThatThrownBy(here::sync).hasMessage("EIO");
+            here.kernel.mkdir(ROOT, "DONE");
         }
     }
 
@@ -693,6 +715,7 @@ class RestartTest {
             assertThatThrownBy(() -> here.operations().files().flush(holder.handle(), holder.handle()))
                     .hasMessage("EIO");
             assertThat(isFree(false)).isTrue();
+            assertThatThrownBy(here::sync).hasMessage("EIO");
         }
     }
 
@@ -811,6 +834,37 @@ class RestartTest {
             assertThatThrownBy(() -> here.kernel.write(holder, 0, "x")).hasMessage("EIO");
             assertThatThrownBy(() -> here.kernel.close(holder)).hasMessage("EIO");
             assertThat(isFree(true)).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false, false", "false, true", "true, false", "true, true"})
+    void aHolderThatHasLostData_keepsItsLockThroughFurtherRestarts_orStopsAllChanges(boolean crashes, boolean evicted)
+            throws IOException {
+        try (Machine here = mount(false)) {
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            here.kernel.write(holder, 0, "lost");
+            here.restart(true, () -> {});
+            assertThatThrownBy(() -> here.kernel.write(holder, 0, "x")).hasMessage("EIO");
+
+            here.restart(crashes, () -> {
+                if (evicted) {
+                    rest.leases().list().forEach(lease -> rest.leases().evict(lease.id()));
+                }
+            });
+
+            assertThat(isFree(true)).isEqualTo(evicted);
+            assertThat(here.outcome(
+                            () -> {
+                                here.kernel.mkdir(ROOT, "result");
+                                return "made";
+                            },
+                            () -> {}))
+                    .isEqualTo(evicted ? "EROFS" : "made");
+            assertThatThrownBy(() -> here.kernel.close(holder)).hasMessage("EIO");
+            assertThat(isFree(true)).isTrue();
+            here.kernel.mkdir(ROOT, "of the next job");
         }
     }
 

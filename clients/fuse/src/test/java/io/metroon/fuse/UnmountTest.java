@@ -64,15 +64,51 @@ class UnmountTest {
                 .hasMessage("EBUSY");
     }
 
-    @Test
-    void aLossOfWhichNoProgramWasTold_failsTheUnmount() {
-        Machine machine = mount(false);
+    /** Loses a write of which no program hears, in this process or an earlier one. */
+    private void loseUntold(Machine machine, String how) {
+        if (how.equals("in a crash")) {
+            Descriptor file = machine.kernel.open(ROOT, "f", ModelKernel.O_WRONLY);
+            machine.kernel.write(file, 0, "new");
+            machine.restart(true, () -> {});
+            assertThatThrownBy(() -> machine.kernel.close(file)).hasMessage("EIO");
+            return;
+        }
         release(machine, loseWrite(machine));
+        if (how.equals("before a remount")) {
+            machine.restart(false, () -> {});
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"now", "before a remount", "in a crash"})
+    void aLossOfWhichNoProgramWasTold_failsTheUnmount(String how) {
+        Machine machine = mount(false);
+        loseUntold(machine, how);
+        machine.kernel.stat(ROOT, "f");
 
         assertThatThrownBy(machine.volume::awaitStored).isInstanceOf(LostChangesException.class);
         assertThatThrownBy(machine::close)
                 .isInstanceOf(LostChangesException.class)
                 .hasMessageContaining("/f");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"sync", "rewrite", "remove"})
+    void aLossBeforeARemount_stopsNoChange_andEndsAsAnyOther(String remedy) {
+        Machine machine = mount(false);
+        loseUntold(machine, "before a remount");
+        machine.kernel.mkdir(ROOT, "beside");
+
+        switch (remedy) {
+            case "sync" -> assertThatThrownBy(machine::sync).hasMessage("EIO");
+            case "rewrite" -> machine.kernel.writeFile(ROOT, "f", "again");
+            default -> {
+                machine.kernel.stat(ROOT, "f");
+                machine.kernel.remove(ROOT, "f", false);
+            }
+        }
+
+        assertThatCode(machine::close).doesNotThrowAnyException();
     }
 
     @ParameterizedTest
@@ -123,8 +159,10 @@ class UnmountTest {
         }
     }
 
-    @Test
-    void aSyncOfTheMountedDirectory_waitsForTheWritesOfAKilledProgram() throws IOException {
+    /** After an unmount, a bind mount keeps the process serving. It is then asked to store, and not closed. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aSyncOfTheMountedDirectory_orAnUnmount_waitsForTheWritesOfAKilledProgram(boolean unmounts) throws IOException {
         try (Machine machine = mount(false)) {
             long directory = machine.kernel.openDirectory(ROOT, "");
             Descriptor file = machine.kernel.open(ROOT, "f", ModelKernel.O_WRONLY);
@@ -135,7 +173,11 @@ class UnmountTest {
             CompletableFuture<String> afterSync = new CompletableFuture<>();
             Thread syncing = new Thread(() -> afterSync.complete(machine.outcome(
                     () -> {
-                        machine.operations().directories().sync(directory);
+                        if (unmounts) {
+                            assertThatCode(machine.volume::awaitStored).doesNotThrowAnyException();
+                        } else {
+                            machine.operations().directories().sync(directory);
+                        }
                         return rest.readString("/f");
                     },
                     () -> {})));

@@ -219,6 +219,11 @@ public class Remote implements Feed.OwnChanges {
         return merged(node, done.entry());
     }
 
+    /** Waits until the changes of killed programs have ended. */
+    public void awaitAbandonedChanges() {
+        abandoned.awaitAll();
+    }
+
     /** Whether the change of a killed program may still take effect. */
     public boolean hasAbandonedChanges() {
         return !abandoned.isEmpty();

@@ -3,11 +3,13 @@ package io.metroon.fuse.plain;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Node;
+import io.metroon.fuse.cache.NodeTable;
 import io.metroon.fuse.kernel.ErrnoException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /**
  * The files that have lost buffered writes in this process, until a program is told or the file is emptied or removed. Those of a program that was
@@ -39,21 +41,29 @@ public final class UntoldLosses {
 
     /** For an fsync of the mounted directory. Returns whether there was a loss that no writer is left to report. */
     boolean tellAll() {
-        List<Node> untold = nodes().stream().filter(node -> node.writers == 0).toList();
+        List<Node> untold = withoutWriter();
         untold.forEach(this::told);
         return !untold.isEmpty();
     }
 
-    /** The files, for a message. */
-    public List<String> describe() {
-        return nodes().stream().map(this::describe).toList();
+    /** The files whose loss no writer is left to report. */
+    public List<Node> withoutWriter() {
+        return nodes().stream().filter(node -> node.writers == 0).toList();
     }
 
-    private String describe(Node node) {
+    /** The files and those of further nodes, for a message. */
+    public List<String> describe(List<Long> further) {
+        return Stream.concat(nodes().stream().map(node -> node.id), further.stream())
+                .distinct()
+                .map(this::describe)
+                .toList();
+    }
+
+    private String describe(long node) {
         try {
-            return cache.path(node).encoded();
+            return cache.path(cache.node(node)).encoded();
         } catch (ErrnoException gone) {
-            return "inode " + node.inode;
+            return "inode " + NodeTable.inodeOf(node).orElse(0);
         }
     }
 

@@ -26,6 +26,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *   <li>The holder of a lock may never use its descriptor again. So the mount is read-only until a descriptor that has lost a lock is closed.
  * </ul>
  *
+ * <p>It also keeps the {@linkplain io.metroon.fuse.plain.UntoldLosses untold losses} of earlier processes, which stop no program.
+ *
  * <pre>
  * damage = node(8) marks(8)
  * </pre>
@@ -33,6 +35,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class Damage {
     private static final long IN_PLACE = 1;
     private static final long UNTOLD = 2;
+    private static final long HANDED_OVER = 4;
 
     private final SharedState state;
     private final Map<Long, Integer> slots = new HashMap<>();
@@ -59,6 +62,11 @@ final class Damage {
         }
     }
 
+    /** For a file that has lost writes in this process, and has no writer left to report that. */
+    void handOver(long node) {
+        change(node, HANDED_OVER, 0);
+    }
+
     /** Breaks the descriptor. */
     void lostLock(Descriptor one) {
         one.loseLock();
@@ -80,21 +88,27 @@ final class Damage {
     /** An fsync of the file has failed, or the file is empty now. */
     void forget(long node) {
         if (marks.containsKey(node)) {
-            change(node, 0, IN_PLACE | UNTOLD);
+            change(node, 0, IN_PLACE | UNTOLD | HANDED_OVER);
         }
     }
 
     /** The file has lost its name. Descriptors and other names may still lead to it. */
     void removed(long node) {
         if (marks.containsKey(node)) {
-            change(node, 0, UNTOLD);
+            change(node, 0, UNTOLD | HANDED_OVER);
         }
     }
 
-    /** For an fsync of the mounted directory: EIO if a lost write has made the mount read-only, which ends that. */
+    /** The nodes that have lost writes of which no program was told. */
+    List<Long> untold() {
+        return marks.keySet().stream()
+                .filter(node -> has(node, UNTOLD | HANDED_OVER))
+                .toList();
+    }
+
+    /** For an fsync of the mounted directory: EIO if there are {@link #untold} losses, which ends them. */
     void reportAll() {
-        List<Long> untold =
-                marks.keySet().stream().filter(node -> has(node, UNTOLD)).toList();
+        List<Long> untold = untold();
         if (!untold.isEmpty()) {
             untold.forEach(this::removed);
             throw Errno.EIO.exception();

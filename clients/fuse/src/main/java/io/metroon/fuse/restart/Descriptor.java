@@ -39,7 +39,7 @@ final class Descriptor {
     /** A program was told of success for some of the bytes that make it {@link #UNSTORED}. */
     static final long ANSWERED = 16;
 
-    /** A write is in progress. */
+    /** A write is in progress, whose program would get its error. */
     static final long WRITING = 32;
 
     /** It is broken because a lock that was taken through it has ended. */
@@ -65,6 +65,7 @@ final class Descriptor {
     private volatile long clusterHandle;
     private boolean recordsOwners;
     private int writes;
+    private int pageWrites;
     private int changes;
 
     /** Those who have asked for a lock through it, with the slots of their records. */
@@ -171,13 +172,17 @@ final class Descriptor {
         mark(--changes == 0 ? marks & ~CHANGING : marks);
     }
 
-    synchronized void beginWrite() {
+    /** For mapped pages, the program's stores have succeeded long ago. */
+    synchronized void beginWrite(boolean pages) {
         writes++;
-        mark(marks | UNSTORED | WRITING);
+        pageWrites += pages ? 1 : 0;
+        mark(marks | UNSTORED | (pages ? ANSWERED : WRITING));
     }
 
-    synchronized void endWrite() {
-        mark((--writes == 0 ? marks & ~WRITING : marks) | ANSWERED);
+    synchronized void endWrite(boolean pages) {
+        writes--;
+        pageWrites -= pages ? 1 : 0;
+        mark((writes == pageWrites ? marks & ~WRITING : marks) | ANSWERED);
     }
 
     /** Records how the file stands now. */
@@ -225,9 +230,9 @@ final class Descriptor {
         }
     }
 
-    /** It stays {@link #UNSTORED}, so that a second crash doesn't hide the loss. */
+    /** It stays {@link #UNSTORED} and {@link #LOCKED}, so that a further restart hides neither that loss nor one of its lock. */
     synchronized void fail() {
-        mark(BROKEN | (marks & (UNSTORED | LOCK_LOST)));
+        mark(BROKEN | (marks & (UNSTORED | LOCKED | LOCK_LOST)));
     }
 
     synchronized void loseLock() {

@@ -131,6 +131,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 one.fail();
             }
         }
+        nodes.remote().untold.withoutWriter().forEach(node -> damage.handOver(node.id));
         return new Saved(handover, handles.lockOwners(), guards.databases.claims());
     }
 
@@ -461,12 +462,13 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     @Override
     public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         // Mapped pages have no flags. The kernel would drop them at a refusal, and no program would hear of it.
-        Descriptor one = flags == 0 ? intact(handle) : writable(handle);
-        one.beginWrite();
+        boolean pages = flags == 0;
+        Descriptor one = pages ? intact(handle) : writable(handle);
+        one.beginWrite(pages);
         try {
             super.write(caller, handle, offset, from, flags, clearsSetId);
         } finally {
-            one.endWrite();
+            one.endWrite(pages);
             if (handles.file(handle).isEmpty()) {
                 one.wroteLocally(guards.appends);
             }

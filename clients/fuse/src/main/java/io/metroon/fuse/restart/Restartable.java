@@ -140,6 +140,11 @@ public final class Restartable extends Forwarding<Caller> {
         return files.hasAbandonedLoss();
     }
 
+    /** The nodes that have lost writes in an earlier process or its crash, of which no program was told. */
+    public List<Long> untoldLosses() {
+        return files.damage.untold();
+    }
+
     /** To be called every second. */
     public void tick() {
         files.updateAll();
