@@ -93,6 +93,55 @@ class MountProcessTest {
         assertThat(mounts.user.work().resolve(".metroon/mounts")).isEmptyDirectory();
     }
 
+    /** The process is stopped, so it has not stored what it may have. Only for a mount that is listed with _netdev does root's plain umount run the helper. */
+    @ParameterizedTest
+    @CsvSource({"\"$1\" unmount", "umount -c"})
+    void aProcessThatDiesWhileTheUnmountWaits_failsIt(String unmount) throws Exception {
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to mount");
+        Files.writeString(mounts.user.work().resolve("dies.sh"), """
+                # This namespace's copies would keep the mounts of other tests alive.
+                awk '$3 ~ /^fuse($|[.])/ { print $2 }' /proc/mounts | xargs -r umount -lci || true
+                "$1" install --mount-helpers helpers > /dev/null
+                mount --bind helpers /sbin
+                mkdir m
+                "$1" mount --data "$2" / m > /dev/null
+                state=$(echo .metroon/mounts/m-*)
+                pid=$(cat $state/pid)
+                supervisor=$(cut -d ' ' -f 4 /proc/$pid/stat)
+                trap 'kill -9 $supervisor $pid 2>/dev/null || true' EXIT
+                findmnt -n --mtab -o OPTIONS -M $PWD/m
+                kill -STOP $pid
+                timeout -s KILL 60 UNMOUNT $PWD/m 2>&1 &
+                until [ -e $state/sync-$pid ] || ! kill -0 $! 2>/dev/null; do sleep 0.02; done
+                kill -9 $pid
+                wait $! || echo "exit code $?"
+                """.replace("UNMOUNT", unmount));
+
+        assertThat(mounts.sh("unshare --mount sh -e dies.sh " + Launcher.home().resolve("bin/metroon") + " "
+                        + cluster.directory()))
+                .contains(
+                        "_netdev",
+                        "is unmounted, but its process ended before it had stored everything",
+                        "exit code 1\n");
+    }
+
+    @Test
+    void theUnmountOfADeadMount_warns_andTheNextMountKeepsItsLog() throws Exception {
+        Path mounted = mounts.mount("/", "m");
+        mounts.sh("echo 'changes are lost' >> $(echo .metroon/mounts/m-*)/log");
+        ProcessHandle killed = mounts.process("m");
+        killed.parent().orElseThrow().destroyForcibly();
+        killed.destroyForcibly();
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.sh("LC_ALL=C stat -f m 2>&1 || true").contains("not connected"));
+
+        assertThat(mounts.unmount(mounted)).contains("is unmounted", "had ended before");
+        assertThat(mounts.unmount(mounts.mount("/", "m"))).doesNotContain("had ended before");
+
+        assertThat(mounts.sh("cat .metroon/mounts/m-*/log.1")).contains("changes are lost");
+    }
+
     /** The script says what it checks. */
     @Test
     void programsGoOn_throughHandoversAndCrashes() throws Exception {

@@ -28,10 +28,15 @@ final class MountLog implements BiConsumer<String, Throwable> {
         this.file = file;
     }
 
+    /** Where the lines of a full log go, and those of the last mount. */
+    static Path older(Path file) {
+        return file.resolveSibling("log.1");
+    }
+
     synchronized void line(String text) {
         if (file.toFile().length() > BYTES_MAX) {
             try {
-                Files.copy(file, file.resolveSibling("log.1"), StandardCopyOption.REPLACE_EXISTING);
+                Files.copy(file, older(file), StandardCopyOption.REPLACE_EXISTING);
                 Files.write(file, new byte[0]);
             } catch (IOException unwritable) {
                 return;

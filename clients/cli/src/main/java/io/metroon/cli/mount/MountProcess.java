@@ -17,6 +17,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
  * and holds locked until it has sent everything, and in the background its output in {@code log}. If changes are lost, it adds a line to
- * {@code pid} for the command that unmounts.
+ * {@code pid} for the command that unmounts. If all are stored, it deletes the file. One that is left without a lock tells of a crash.
  *
  * <p>A bind mount or another mount namespace keeps the process alive after an unmount. So that command also creates {@code sync-PID},
  * which the process deletes when it has stored the changes so far.
@@ -75,7 +76,10 @@ record MountProcess(MountPoint point, Path state) {
         command.addAll(List.of(launcher, "--keep", keepers.toString(), "mount", "--foreground"));
         command.addAll(arguments.subList(1, arguments.size()));
         Files.deleteIfExists(pid());
-        Files.deleteIfExists(log());
+        if (log().toFile().length() > 0) {
+            // It may be the only report of what a shutdown has lost.
+            Files.move(log(), MountLog.older(log()), StandardCopyOption.REPLACE_EXISTING);
+        }
         Process process = new ProcessBuilder(command)
                 .redirectInput(new File("/dev/null"))
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -114,7 +118,9 @@ record MountProcess(MountPoint point, Path state) {
                     point.directory()
                             + " can't be handed over: it was mounted by another user, with --foreground or by version 0.1.0. Unmount it, and mount again");
         }
-        for (long began = System.nanoTime(); !isServedBy(next.get()); TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+        for (long began = System.nanoTime();
+                !isServedBy(next.get().toString());
+                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
             if (ProcessHandle.of(next.get()).isEmpty()) {
                 throw new IOException("the new process for " + point.directory() + " has ended: see " + log());
             } else if (System.nanoTime() - began > RESTART_TIMEOUT.toNanos()) {
@@ -124,9 +130,13 @@ record MountProcess(MountPoint point, Path state) {
         }
     }
 
-    private boolean isServedBy(long process) throws IOException {
+    private static String ownId() {
+        return Long.toString(ProcessHandle.current().pid());
+    }
+
+    private boolean isServedBy(String process) throws IOException {
         try {
-            return Files.readString(pid()).startsWith(process + "\n");
+            return Files.isRegularFile(pid()) && Files.readString(pid()).startsWith(process + "\n");
         } catch (NoSuchFileException inBetween) {
             return false;
         }
@@ -182,7 +192,7 @@ record MountProcess(MountPoint point, Path state) {
                 timer.shutdown();
             }
             atExit.set(null);
-            tidyIfLast();
+            confirmStored(mount);
         }
     }
 
@@ -193,7 +203,7 @@ record MountProcess(MountPoint point, Path state) {
         FileChannel file = FileChannel.open(pid(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             var unused = file.lock();
-            file.write(StandardCharsets.US_ASCII.encode(ProcessHandle.current().pid() + "\n"));
+            file.write(StandardCharsets.US_ASCII.encode(ownId() + "\n"));
             return file;
         } catch (IOException failed) {
             file.close();
@@ -224,7 +234,7 @@ record MountProcess(MountPoint point, Path state) {
     }
 
     private void answerSync(Mount mount, FileChannel pid, Terminal terminal) {
-        Path request = syncRequest(Long.toString(ProcessHandle.current().pid()));
+        Path request = syncRequest(ownId());
         if (!Files.exists(request) || mount.isUnmounted()) {
             return;
         }
@@ -252,10 +262,18 @@ record MountProcess(MountPoint point, Path state) {
                     point.unmount(true);
                 }
             }
-            tidyIfLast();
+            confirmStored(mount);
         } catch (IOException failed) {
             terminal.err().println("metroon: " + failed.getMessage());
         }
+    }
+
+    /** The file may be that of a later mount, and after a handover it stays for the next process to replace. */
+    private void confirmStored(Mount mount) throws IOException {
+        if (!mount.isSuspended() && isServedBy(ownId())) {
+            Files.deleteIfExists(pid());
+        }
+        tidyIfLast();
     }
 
     /** After a lazy unmount, the state may be that of a later mount. */
@@ -299,7 +317,7 @@ record MountProcess(MountPoint point, Path state) {
     }
 
     /** Unmounts, and waits until the process has stored everything. */
-    void unmount() throws IOException, InterruptedException {
+    void unmount(Terminal terminal) throws IOException, InterruptedException {
         FileChannel file;
         try {
             file = FileChannel.open(pid(), StandardOpenOption.READ, StandardOpenOption.WRITE);
@@ -307,23 +325,35 @@ record MountProcess(MountPoint point, Path state) {
             syncAndUnmount();
             return;
         }
+        boolean wasDead;
+        boolean confirmed;
         String said;
         try (file) {
             // Nothing can work in a mount whose process is dead, so programs that are still in it don't count.
-            point.unmount(file.tryLock(0, 1, false) != null);
-            Path request = syncRequest(read(file).lines().findFirst().orElse(""));
+            wasDead = file.tryLock(0, 1, false) != null;
+            point.unmount(wasDead);
+            String process = read(file).lines().findFirst().orElse("");
+            Path request = syncRequest(process);
             // It fails if the process has ended and removed its directory.
             boolean asked = request.toFile().mkdir() || Files.exists(request);
             while (file.tryLock(1, 1, false) == null && (!asked || Files.exists(request))) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
-            Files.deleteIfExists(request);
+            boolean answered = asked && !Files.deleteIfExists(request);
+            confirmed = answered || !isServedBy(process);
             said = read(file);
         }
         tidyIfLast();
         String loss = said.substring(said.indexOf('\n') + 1).strip();
         if (!loss.isEmpty()) {
             throw new IOException(point.directory() + " is unmounted, but " + loss);
+        } else if (wasDead) {
+            terminal.err()
+                    .println("metroon: the process of " + point.directory()
+                            + " had ended before, so what it had not stored by then is lost");
+        } else if (!confirmed) {
+            throw new IOException(point.directory()
+                    + " is unmounted, but its process ended before it had stored everything: changes may be lost");
         }
     }
 

@@ -154,7 +154,7 @@ public final class MountVerb implements Callable<Integer> {
         try (DiskCache disk = fuse.diskCache(log::line);
                 MountLogin login = connect(log)) {
             MetroonClient client = login.client();
-            if (fuse.delegates() && machine.root()) {
+            if (machine.root()) {
                 MountTable.register("metroon:" + path.encoded(), target);
             }
             Mount.Settings settings = settings(target, log, disk);

@@ -41,7 +41,7 @@ public final class UnmountVerb implements Callable<Integer> {
                 MountTable.typeAt(target).orElseThrow(() -> new IOException(target + ": nothing is mounted there"));
         Path state = MountState.of(terminal.home(), target);
         if (type.equals(MountPoint.TYPE)) {
-            new MountProcess(new MountPoint(target), state).unmount();
+            new MountProcess(new MountPoint(target), state).unmount(terminal);
         } else {
             unmountWebDav(target, type, state);
         }
