@@ -117,7 +117,7 @@ public enum Feature {
     RETENTION_LOCKS(14),
     /** A superuser can give any user a key for S3, also with a chosen id and secret. */
     CHOSEN_KEYS(14),
-    /** A write that a client has buffered before it was cut off doesn't land over what others have written meanwhile. */
+    /** A write that a client has buffered before it was cut off doesn't land over what others have written meanwhile. Nor does a sole writer's after a restore. */
     LATE_WRITES(14),
     /** A new quota or schedule doesn't end a lapsed delegation, whose holder may be waiting for room. */
     WAITING_HOLDERS(14),
@@ -148,7 +148,9 @@ public enum Feature {
     /** The later parts of a batch are stored for longer than its first, and the refusal of an anchor is stored like others. */
     COMPLETE_REPLAYS(14),
     /** A schedule is stopped neither by a name that is taken, nor by a lack of room, nor by a user who holds its snapshots. */
-    STEADY_SCHEDULES(14);
+    STEADY_SCHEDULES(14),
+    /** A small rollback restores nothing in a directory that it replaces with a copy. */
+    COPIES_IN_ROLLBACKS(14);
 
     private final int level;
 

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * may overtake it. It is refused if another client has changed the content after both that revision and the lapse. A write that is older
  * than two lapses is refused after any change that its client had not seen, since the first of them may be forgotten.
  *
+ * <p>A sole writer counts its offset itself, and only a restore gets past it. So any change by another since its open stops it.
+ *
  * <p>One row answers this for any number of leases. A file that changes only through its single handle has none.
  *
  * @param lease through whose handle it was changed; 0 for a change by path
@@ -47,11 +49,18 @@ public record LastChange(long lease, long revision, long byOthers) {
         }
     }
 
-    /** Requires that a change through a handle is not late, or that no other client has changed the file: ESTALE. */
+    /** Requires that no other client has changed the file, if a change through a handle is late or that of a sole writer: ESTALE. */
     public static void requireSeen(Rows rows, FilePath path, Anchor.Handle handle, long inode) {
-        long foreign =
-                handle.seen() == 0 ? 0 : read(rows, new LeaseKey.Changed(inode)).byOtherThan(handle.lease());
-        if (foreign <= handle.seen()) {
+        // A read counts for the budget, which must be that of earlier releases at their levels.
+        if (handle.seen() == 0 && !rows.has(Feature.LATE_WRITES)) {
+            return;
+        }
+        long foreign = read(rows, new LeaseKey.Changed(inode)).byOtherThan(handle.lease());
+        if (foreign > 0 && isSoleWriterSinceBefore(rows, handle, inode, foreign)) {
+            throw new RefusedException(
+                    ErrorCode.ESTALE, path + " was restored while it was being written", path, false);
+        }
+        if (handle.seen() == 0 || foreign <= handle.seen()) {
             return;
         }
         LeaseRow lease = new Leases(rows).require(handle.lease());
@@ -59,6 +68,15 @@ public record LastChange(long lease, long revision, long byOthers) {
         if (handle.seen() < lease.earlierLapse() || (late && foreign > lease.lapsedRevision())) {
             throw new RefusedException(ErrorCode.ESTALE, path + " was changed while this client was away", path, false);
         }
+    }
+
+    private static boolean isSoleWriterSinceBefore(Rows rows, Anchor.Handle handle, long inode, long revision) {
+        byte[] row = rows.get(new LeaseKey.Writer(inode));
+        if (row == null || RowFormat.revision(row) >= revision) {
+            return false;
+        }
+        Anchor.Handle writer = Leases.decodeWriter(row);
+        return writer.lease() == handle.lease() && writer.id() == handle.id();
     }
 
     /** To be called when a file has lost its last handle. */

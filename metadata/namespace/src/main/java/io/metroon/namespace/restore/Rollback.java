@@ -25,6 +25,7 @@ import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -54,10 +55,11 @@ final class Rollback {
     /** Directories without a name, which are deleted unless the snapshot has them further down. */
     private final Set<Long> loose = new LinkedHashSet<>();
 
-    /** What is known of the directories met so far. Neither changes while the rollback runs. */
+    /** What is known of the directories met so far. None of it changes while the rollback runs. */
     private final Map<Long, Integer> depthsThen = new HashMap<>();
 
     private final Map<Long, Boolean> here = new HashMap<>();
+    private final Map<Long, Boolean> inPlace = new HashMap<>();
 
     /** A rollback of {@code top}: the directory of the snapshot, or one that was below it. */
     Rollback(Tree tree, CopyOnWrite snapshots, Restorer restorer, FilePath path, SnapshotTree then, long top) {
@@ -76,7 +78,7 @@ final class Rollback {
     void run() {
         for (Changed changed : changedDirectories()) {
             // Otherwise it was copied as a whole.
-            if (isHere(changed.directory())) {
+            if (tree.has(Feature.COPIES_IN_ROLLBACKS) ? isInPlace(changed.directory()) : isHere(changed.directory())) {
                 restoreEntries(changed.directory());
             }
         }
@@ -142,6 +144,20 @@ final class Rollback {
             Inode inode = directory == TreeView.ROOT || tree.isDetached(directory) ? null : tree.find(directory);
             known = inode != null && isHere(inode.parent());
             here.put(directory, known);
+        }
+        return known;
+    }
+
+    /** Whether a directory has its path of the snapshot. To be asked once those above it are restored. */
+    private boolean isInPlace(long directory) {
+        Boolean known = directory == top ? Boolean.TRUE : inPlace.get(directory);
+        if (known == null) {
+            Inode before = then.directory(directory);
+            Dentry entry = isInPlace(before.parent())
+                    ? tree.lookup(before.parent(), Objects.requireNonNull(then.nameOf(before)))
+                    : null;
+            known = entry != null && entry.inode() == directory;
+            inPlace.put(directory, known);
         }
         return known;
     }

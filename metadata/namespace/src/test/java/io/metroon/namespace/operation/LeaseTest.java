@@ -34,6 +34,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Leases, and the handles and locks that hang on them. */
 class LeaseTest {
@@ -380,6 +382,35 @@ class LeaseTest {
         assertThat(refused(root(append(sole)))).isEqualTo(ErrorCode.EBADF);
         assertThat(ask("root", writer)).isEqualTo(new Reply.Done());
         tester.must(root(open(next, "/f", LeaseChange.Access.SOLE_WRITE)), root(append(next)));
+    }
+
+    /** Such a writer counts its offset itself, so its next write would leave a hole. */
+    @ParameterizedTest
+    @CsvSource({"0, false", "1100, false", "1100, true"})
+    void aSoleWriter_isStoppedByARestoreOfItsFile_andByNoOther(int newFiles, boolean written) {
+        tester.must(Tester.directory("/d"), content("/d/f", "a"), content("/d/same", "a"));
+        Anchor.Handle reader = opened("/d/same");
+        tester.must(content("/d/same", "b"), root(append(reader)));
+        Anchor.Handle sole = new Anchor.Handle(acquire("root"), 1);
+        Anchor.Handle beside = new Anchor.Handle(sole.lease(), 2);
+        tester.must(root(open(sole, "/d/f", LeaseChange.Access.SOLE_WRITE)), Tester.take("/d", "s"));
+        tester.must(root(open(beside, "/d/same", LeaseChange.Access.SOLE_WRITE)), root(append(sole)));
+        for (int i = 0; i < newFiles; i++) {
+            tester.must(file("/d/new" + i));
+        }
+
+        tester.must(RollbackTest.back("/d", "s", "kept"));
+        assertThat(tester.namespace.isRestoring()).isEqualTo(newFiles > 0);
+        if (written) {
+            tester.reclaim();
+        }
+
+        assertThat(refused(root(append(sole)))).isEqualTo(ErrorCode.ESTALE);
+        tester.must(root(append(beside)));
+        Anchor.Handle next = new Anchor.Handle(sole.lease(), 3);
+        tester.must(root(new Command.Lease(new LeaseChange.Close(sole))));
+        tester.must(root(open(next, "/d/f", LeaseChange.Access.SOLE_WRITE)));
+        assertThat(tester.must(root(append(next))).size()).isEqualTo(2);
     }
 
     @Test

@@ -104,6 +104,69 @@ public class RollbackTest {
         assertThat(lines(tester, path("/d"))).isEqualTo(lines(tester, path("/d/.snapshot/s")));
     }
 
+    @Test
+    void aHardLinkInADirectoryThatHasLeftADeletedOne_comesBackOnlyInItsCopy() {
+        tester.must(directory("/d"), directory("/d/p"), directory("/d/p/x"), file("/d/p/x/f"));
+        tester.must(link("/d/p/x/f", "/d/g"), take("/d", "s"));
+        tester.must(rename("/d/p/x", "/d/x", RenameMode.REPLACE), delete("/d/p"), delete("/d/x/f"));
+
+        tester.must(back("/d", "s", "undo"));
+
+        assertThat(lines(tester, path("/d"))).isEqualTo(lines(tester, path("/d/.snapshot/s")));
+    }
+
+    /** In so small a tree, most directories with links are moved, emptied or deleted. Half of the runs make their rollbacks large. */
+    @ParameterizedTest
+    @MethodSource("seeds")
+    @Tag(Effort.SCALED)
+    void afterDirectoriesWithHardLinksWereShuffled_theDirectoryIsAsInTheSnapshot(long seed) throws IOException {
+        Random random = new Random(seed);
+        for (int run = 0; run < 10; run++) {
+            Tester any = new Tester(new Limits(64, 400, 32, 5, run % 2 == 0 ? 1_000 : 2, 50, 20_000));
+            any.must(directory("/d"), directory("/d/0"), directory("/d/0/0"), directory("/d/0/0/0"));
+            any.must(file("/d/0/0/1"), link("/d/0/0/1", "/d/1"), link("/d/1", "/d/0/0/0/1"));
+            any.must(take("/d", "s0"));
+            List<Map<String, String>> taken = new ArrayList<>(List.of(lines(any, path("/d"))));
+            for (int round = 1; round <= 5; round++) {
+                for (int step = random.nextInt(20); step > 0; step--) {
+                    any.stampMillis++;
+                    any.run(shuffleLinks(any, random));
+                }
+                taken.add(lines(any, path("/d")));
+                int wanted = random.nextInt(round);
+                any.must(back("/d", "s" + wanted, "s" + round));
+                assertThat(lines(any, path("/d"))).as("seed %d", seed).isEqualTo(taken.get(wanted));
+            }
+            Map<String, String> shown = lines(any, path("/d"));
+            any.reclaim();
+            assertThat(lines(any, path("/d"))).as("seed %d", seed).isEqualTo(shown);
+            for (int round = 0; round < taken.size(); round++) {
+                assertThat(lines(any, path("/d/.snapshot/s" + round)))
+                        .as("seed %d", seed)
+                        .isEqualTo(taken.get(round));
+            }
+            Namespace.checkSnapshot(new ByteArrayInputStream(any.snapshot()));
+        }
+    }
+
+    private static Command shuffleLinks(Tester any, Random random) {
+        List<String> all = List.copyOf(lines(any, path("/d")).keySet());
+        String some = "/d" + all.get(random.nextInt(all.size())).replaceFirst("/$", "");
+        String other = "/d" + all.get(random.nextInt(all.size())) + random.nextInt(4);
+        return switch (some.equals("/d") ? 0 : random.nextInt(12)) {
+            case 0 -> directory(other);
+            case 1, 2 -> link(some, other);
+            case 3 -> content(random.nextBoolean() ? some : other, "at " + any.stampMillis);
+            case 4 -> new Command.Reclaim(1 + random.nextInt(3), 0, true);
+            case 5, 6, 7 -> delete(some);
+            default -> rename(some, other, random.nextBoolean() ? RenameMode.REPLACE : RenameMode.NOREPLACE);
+        };
+    }
+
+    private static Command link(String file, String name) {
+        return new Command.Link(path(file), path(name));
+    }
+
     static LongStream seeds() {
         return Seeds.of("namespace", Effort.of(5, 39, 200));
     }
