@@ -96,6 +96,9 @@ class VersionsMountTest {
                         "/kept/tree",
                         mounts.user.work().resolve("exported").toString());
                 mounts.sh(compare + "good exported");
+                assertThat(other.run("versions", "restore", "/kept/none", "--at", "0s")
+                                .err())
+                        .containsPattern("to repeat this restore, give --at \\d{4}-.*Z");
             }
         }
     }

@@ -69,8 +69,12 @@ final class RestoreVerbs {
             return id == null ? byTime.apply(parse(option, Objects.requireNonNull(time))) : byId.apply(id);
         }
 
+        static boolean isAge(String time) {
+            return time.matches("\\d+[a-z]");
+        }
+
         private Instant parse(String option, String time) {
-            if (time.matches("\\d+[a-z]")) {
+            if (isAge(time)) {
                 return Instant.now().minus(Durations.parse(spec, option, time));
             }
             try {
@@ -103,7 +107,7 @@ final class RestoreVerbs {
         @Override
         int run(Versions versions) {
             Versions.Result done =
-                    with("--at", at, time -> versions.restore(path, time), one -> versions.restore(path, one));
+                    with("--at", at, time -> restore(versions, time), one -> versions.restore(path, one));
             print.json(json -> json.put("restored", done.restored())
                     .put("removed", done.removed())
                     .put("skipped", done.skipped())
@@ -122,6 +126,14 @@ final class RestoreVerbs {
                         + (done.skipped() > 0 ? "were skipped." : "have expired, were purged or were never kept."));
             }
             return done.complete() && done.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+        }
+
+        /** The same age would later mean a later time, perhaps after the mistake. */
+        private Versions.Result restore(Versions versions, Instant time) {
+            if (isAge(Objects.requireNonNull(at))) {
+                spec.commandLine().getErr().println("metroon: to repeat this restore, give --at " + time);
+            }
+            return versions.restore(path, time);
         }
     }
 

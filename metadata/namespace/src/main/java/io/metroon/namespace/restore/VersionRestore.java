@@ -28,6 +28,7 @@ import io.metroon.namespace.version.Versions;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -110,6 +111,7 @@ public final class VersionRestore {
             bringBack(version);
             return step(true, null);
         }
+        requireSameWay();
         Cursor cursor = restore.cursor().length == 0
                 ? new Cursor(tree.reserve(1), true, false, new byte[0])
                 : Cursor.decode(restore.cursor());
@@ -127,6 +129,24 @@ public final class VersionRestore {
         if (restore.atNanos() < 0 || restore.atNanos() > tree.nowNanos()) {
             throw Checks.invalid(
                     "the time must have passed; the cluster has " + Instant.ofEpochMilli(tree.stampMillis()));
+        }
+    }
+
+    /** After {@code mv a b; ln -s b a}, the entries of a look new at their real paths. They would be removed, and nothing brought back. */
+    private void requireSameWay() {
+        if (root.key().isEmpty() || !root.passesSymlink()) {
+            return;
+        }
+        LookupResult at = root.place();
+        while (at.directory() != root.top()) {
+            at = Objects.requireNonNull(at.above());
+            if (!versions.head(root.top(), at, tree.inode(Checks.requireDentry(at)))
+                    .standsFor(restore.atNanos())) {
+                throw Checks.refused(
+                        ErrorCode.EINVAL,
+                        root.path(),
+                        "a symlink on the way leads to a directory that was not there at that time: restore the symlink's own path");
+            }
         }
     }
 

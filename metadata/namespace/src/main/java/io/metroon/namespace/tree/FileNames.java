@@ -32,11 +32,12 @@ public record FileNames(View view) {
         return names;
     }
 
-    /** One of them that is not this one. */
-    public Optional<LookupResult> other(LookupResult name, long inode) {
+    /** One of them below a directory that is not this one. */
+    public Optional<LookupResult> otherBelow(long top, LookupResult name, long inode) {
         return rows(inode).stream()
                 .map(row -> place(name.path(), row))
                 .filter(other -> other.directory() != name.directory() || !Arrays.equals(other.name(), name.name()))
+                .filter(below(top))
                 .findFirst();
     }
 

@@ -12,12 +12,13 @@ import io.metroon.namespace.tree.TreeView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The rights of the directories between a top and an entry that not everybody may list. A version keeps them, since it outlasts those directories,
+ * The rights of the directories from a top down to an entry that not everybody may list. A version keeps them, since it outlasts those directories,
  * and somebody else may take their names.
  */
 record ClosedParents(List<Rights> all) {
@@ -53,17 +54,24 @@ record ClosedParents(List<Rights> all) {
 
         private boolean grant(Caller caller, int wanted) {
             Inode.Draft directory = Inode.create(0, EntryType.DIRECTORY, 0, 0);
-            applyTo(directory);
+            applyTo(directory, null);
             return Permissions.grants(
                     caller, directory.done(), acl.isEmpty() ? null : Acl.parse(ObjectKey.bytes(acl)), wanted);
         }
 
-        void applyTo(Inode.Draft directory) {
+        void applyTo(Inode.Draft directory, byte @Nullable [] defaultAcl) {
             directory.owner = owner;
             directory.group = group;
             directory.mode = mode;
+            SortedMap<String, byte[]> xattrs = new TreeMap<>();
             if (!acl.isEmpty()) {
-                directory.setXattrs(new TreeMap<>(Map.of(Acl.ACCESS, ObjectKey.bytes(acl))));
+                xattrs.put(Acl.ACCESS, ObjectKey.bytes(acl));
+            }
+            if (defaultAcl != null) {
+                xattrs.put(Acl.DEFAULT, defaultAcl);
+            }
+            if (!xattrs.isEmpty()) {
+                directory.setXattrs(xattrs);
             }
         }
     }

@@ -61,7 +61,7 @@ record HardLinks(Tree tree, long top) {
             return false;
         }
         save(file, hint.plus(1));
-        new FileNames(tree.rows()).other(place, file.number()).ifPresent(name -> note(file, name, file));
+        new FileNames(tree.rows()).otherBelow(top, place, file.number()).ifPresent(name -> note(file, name, file));
         return true;
     }
 

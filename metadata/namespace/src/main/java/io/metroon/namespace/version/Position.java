@@ -30,14 +30,14 @@ record Position(
     /** When and by whom. The delete markers of all its files get this id. */
     record Deletion(long id, long nanos, String user) {}
 
-    static Position ofTop(long top) {
-        return new Position(top, "", 0, ClosedParents.NONE, top, null);
+    static Position ofTop(TreeView tree, long top) {
+        return new Position(top, "", 0, ClosedParents.NONE.and(tree, tree.directory(top), 0), top, null);
     }
 
     /** That of the directory of a place whose real path is known; null if no versions are kept there. */
     static @Nullable Position of(TreeView tree, LookupResult place, LongPredicate isTop) {
         if (isTop.test(place.directory())) {
-            return ofTop(place.directory());
+            return ofTop(tree, place.directory());
         }
         LookupResult above = place.above();
         Position parent = above == null ? null : of(tree, above, isTop);

@@ -47,7 +47,7 @@ final class Positions {
             topFirst.push(tree.directory(at));
             at = topFirst.element().parent();
         }
-        Position position = store.isTop(at) ? Position.ofTop(at) : outside.contains(at) ? null : origin(at);
+        Position position = store.isTop(at) ? Position.ofTop(tree, at) : outside.contains(at) ? null : origin(at);
         if (position == null && outside.size() < KNOWN_MAX) {
             outside.add(at);
             topFirst.forEach(passed -> outside.add(passed.number()));

@@ -7,6 +7,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.object.ObjectInfo;
 import io.metroon.namespace.model.version.VersionInfo;
+import io.metroon.namespace.tree.Acl;
 import io.metroon.namespace.tree.AttributeRules;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Inode;
@@ -14,6 +15,7 @@ import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.usage.Standings;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Consumer;
@@ -64,18 +66,18 @@ public record VersionWriter(Tree tree, PathHistory history, LockRules locks, Ver
                         place.above());
     }
 
-    /** It has the rights that kept others from the version; without any, those of the last directory there, or of its parent. */
+    /** It has the rights that kept others from the version; without any, those of the last directory there, or of its parent. That one gives the default ACL too. */
     private Inode makeParent(LookupResult place, OldVersion version, int depth) {
         requireAddable(place);
         String key = Stream.of(version.key().split("/", -1)).limit(depth).collect(Collectors.joining("/", "", "/"));
         OldVersion last = new Versions(tree).of(version.top(), key).peek();
+        TreeView view = last == null ? tree : last.in(tree);
+        Inode model = last == null ? tree.directory(place.directory()) : last.inode();
         Inode.Draft draft = tree.create(EntryType.DIRECTORY);
         version.closed()
                 .at(depth)
-                .orElseGet(() -> last == null
-                        ? ClosedParents.Rights.of(tree, tree.directory(place.directory()), depth)
-                        : ClosedParents.Rights.of(last.in(tree), last.inode(), depth))
-                .applyTo(draft);
+                .orElseGet(() -> ClosedParents.Rights.of(view, model, depth))
+                .applyTo(draft, view.xattrs(model).get(Acl.DEFAULT));
         draft.owner = tree.permissions().isSuperuser()
                 ? draft.owner
                 : tree.permissions().user();
@@ -129,6 +131,10 @@ public record VersionWriter(Tree tree, PathHistory history, LockRules locks, Ver
         Position position = Objects.requireNonNull(Position.of(tree, place, history.store()::isTop));
         history.end(position, place, directory, Tree.Fate.UNDECIDED);
         history.begin(position, place, EntryType.DIRECTORY);
+        // A quota of today stays, since an owner must not raise it.
+        if (!new Standings(tree).isLimited(directory.number())) {
+            history.store().restoreQuota(version, directory.number());
+        }
         noteSource(
                 version, place, tree.update(place, directory, draft -> setAttributes(draft, version.inode(), xattrs)));
     }

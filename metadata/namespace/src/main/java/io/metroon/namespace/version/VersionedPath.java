@@ -18,6 +18,7 @@ import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -64,7 +65,12 @@ public record VersionedPath(
                 && place.dentry().isDirectory()
                 && versions.isTop(place.dentry().inode())) {
             return new VersionedPath(
-                    tree, path, place, List.of(), Position.ofTop(place.dentry().inode()), "");
+                    tree,
+                    path,
+                    place,
+                    List.of(),
+                    Position.ofTop(tree, place.dentry().inode()),
+                    "");
         }
         Position position = place.name() == null ? null : Position.of(tree, place, versions::isTop);
         if (position == null) {
@@ -98,6 +104,17 @@ public record VersionedPath(
     /** Its entry; null if it has none. */
     public @Nullable Inode entry() {
         return place.dentry() == null || !rest.isEmpty() ? null : tree.inode(place.dentry());
+    }
+
+    /** Whether a symlink is on its way. */
+    public boolean passesSymlink() {
+        LookupResult real = place;
+        for (int at = place.path().names().size() - 1; at >= 0; at--, real = real.above()) {
+            if (real == null || !Arrays.equals(real.name(), path.names().get(at).bytes())) {
+                return true;
+            }
+        }
+        return real != null && real.named() != null;
     }
 
     /** How many names the key has. */

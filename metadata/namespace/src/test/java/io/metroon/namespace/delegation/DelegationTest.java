@@ -12,6 +12,7 @@ import static io.metroon.namespace.machine.Tester.link;
 import static io.metroon.namespace.machine.Tester.path;
 import static io.metroon.namespace.machine.Tester.quota;
 import static io.metroon.namespace.machine.Tester.rename;
+import static io.metroon.namespace.machine.Tester.setAttribute;
 import static io.metroon.namespace.machine.Tester.stamped;
 import static io.metroon.namespace.machine.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -403,11 +404,6 @@ class DelegationTest {
 
         assertThat(tester.refused(stamped(lease, 0, 0, file("/a/b/d/late"))).code())
                 .isEqualTo(ErrorCode.EFENCED);
-    }
-
-    private static Command setAttribute(String path, String name, String value) {
-        Map<String, Attributes.Setting> xattrs = Map.of(name, new Attributes.Setting(Tester.bytes(value)));
-        return Tester.change(path, new Attributes(null, null, null, null, null, null, xattrs, null));
     }
 
     private static Command configure(String bucket, ObjectSetting.Kind kind) {

@@ -240,6 +240,11 @@ public final class Tester {
         return bytes;
     }
 
+    public static Command setAttribute(String path, String name, String value) {
+        Map<String, Attributes.Setting> xattrs = Map.of(name, new Attributes.Setting(bytes(value)));
+        return change(path, new Attributes(null, null, null, null, null, null, xattrs, null));
+    }
+
     public static Command.SetAttributes change(String path, Attributes attributes) {
         return new Command.SetAttributes(path(path), true, false, attributes, Condition.NONE);
     }

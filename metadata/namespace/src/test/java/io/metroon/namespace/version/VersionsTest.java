@@ -54,6 +54,7 @@ import io.metroon.namespace.store.NamespaceState;
 import io.metroon.namespace.store.NamespaceStore;
 import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Acl;
 import io.metroon.testing.Effort;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -277,6 +278,73 @@ class VersionsTest {
         tester.must(delete("/v/d"));
         ada.restore("/v/d/f", then);
         assertThat(tester.stat("/v/d")).extracting(Stat::owner, Stat::mode).containsExactly("ada", 0700);
+    }
+
+    @Test
+    void openingTheTop_doesNotOpenItsPast() {
+        tester.must(chmod("/v", 0700), content("/v/f", "private"), delete("/v/f"), chmod("/v", 0755));
+        tester.must(content("/v/g", "shared"), delete("/v/g"));
+
+        assertThat(bob.contents("/v")).containsExactly("-", "shared");
+        assertThat(bob.read(path("/v/f"), root.list("/v/f").get(1).info().id())).isEqualTo("ENOENT");
+    }
+
+    /** The file is newer at its real path, so the restore would remove it and bring nothing back. */
+    @Test
+    void aRestoreThroughASymlinkToALaterDirectory_isRefused() {
+        tester.must(directory("/v/data"), content("/v/data/f", "old"), Tester.link("/link", "/v/data"));
+        long then = root.moment();
+        tester.must(content("/v/data/f", "new"));
+        root.restore("/link/f", then);
+        assertThat(tester.read("/v/data/f")).isEqualTo("old");
+        tester.must(
+                Tester.rename("/v/data", "/v/moved", Command.RenameMode.NOREPLACE), Tester.link("/v/data", "moved"));
+
+        for (String file : List.of("/v/data/f", "/link/f")) {
+            assertThat(tester.refused(new Command.OnVersions(
+                                    new VersionChange.Restore(path(file), then, VersionChange.NO_ID, new byte[0])))
+                            .code())
+                    .isEqualTo(ErrorCode.EINVAL);
+        }
+        assertThat(tester.read("/v/moved/f")).isEqualTo("old");
+    }
+
+    @Test
+    void aQuota_comesBackToANewDirectoryOfThatName_unlessItHasOne() {
+        tester.must(directory("/v/d"), Tester.quota("/v/d", 7, 8), directory("/v/e"), Tester.quota("/v/e", 7, 8));
+        long then = root.moment();
+        tester.must(delete("/v/d"), directory("/v/d"), delete("/v/e"), directory("/v/e"), Tester.quota("/v/e", 1, 2));
+
+        root.restore("/v", then);
+
+        assertThat(tester.usage("/v/d").standings())
+                .extracting(one -> one.quota())
+                .startsWith(new Quota(7, 8));
+        assertThat(tester.usage("/v/e").standings().get(0).quota()).isEqualTo(new Quota(1, 2));
+    }
+
+    @Test
+    void aDirectoryThatIsMadeForAFile_getsTheDefaultAclOfTheLastOne() {
+        tester.must(directory("/v/d"), Tester.setAttribute("/v/d", Acl.DEFAULT, "user::rwx\ngroup::rwx\nother::---\n"));
+        tester.must(content("/v/d/f", "a"));
+        long then = root.moment();
+        tester.must(deleteAll("/v/d"));
+
+        root.restore("/v/d/f", then);
+
+        tester.must(directory("/v/d/new"));
+        assertThat(tester.stat("/v/d/new").mode() & 7).isZero();
+    }
+
+    @Test
+    void aHardLink_comesBackAsOne_alsoIfItsFileHasANameOutside() {
+        tester.must(content("/x", "1"), hardLink("/x", "/v/a"), hardLink("/x", "/v/b"));
+        long then = root.moment();
+        tester.must(delete("/v/a"));
+
+        root.restore("/v", then);
+
+        assertThat(tester.stat("/v/a").inode()).isEqualTo(tester.stat("/v/b").inode());
     }
 
     @Test
