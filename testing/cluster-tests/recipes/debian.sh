@@ -40,6 +40,7 @@ installation() {
         install -D -m 644 -t "$(disk $n /usr/share/metroon)" "$(disk 1 /usr/share/metroon)"/*.classes
         package $n "$DEB"
     done
+    on 1 '! runuser -u nobody -- test -r /etc/default/metroon'
     page 1 "$top" 2
     on_each "$top" 3
     page 1 "$top" 4 >said

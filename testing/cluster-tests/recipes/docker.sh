@@ -109,8 +109,10 @@ lost_quorum() {
     docker compose up -d files-1
     within 120 says 'needs a quorum' ask https://localhost:8421/v1/fs/first
     page 'Continue after a lost quorum'
+    page 'Continue after a lost quorum' 2
     within 30 has_voters $url 3
     all_there $all
+    archived $url
 }
 
 uninstall() {

@@ -149,6 +149,7 @@ lost_quorum() {
     kubectl delete pod metroon-{1,2,3} --wait=false
     within 180 says 'needs a quorum' kubectl logs metroon-2
     page 'Continue after a lost quorum'
+    page 'Continue after a lost quorum' 2
     page Restore 2
     within 30 has_voters "$(url)" 3
     all_there "$(url)"

@@ -26,6 +26,7 @@ record NodeGuards(Release release, Installed installed, Nodes nodes) {
             requireSafeRestarts(release.learners());
             // The list changes no member's role, so those in it may be voters.
             requireSafeRestarts(Set.of());
+            requireSafeRestarts(actualLearners());
             requirePodsForMembers();
         }
         requireRoles();
@@ -89,6 +90,19 @@ record NodeGuards(Release release, Installed installed, Nodes nodes) {
             throw refused("this change restarts the nodes, which would cost the quorum while these are not ready: "
                     + String.join(" ", below) + ". Repair them first");
         }
+    }
+
+    /** As the cluster has them, since a role can be changed by hand. It is asked only while a pod is down. */
+    private Set<Integer> actualLearners() throws LocalClusterException {
+        if (!installed.hasQuorum()
+                || IntStream.rangeClosed(1, Math.min(release.nodes(), installed.nodes()))
+                        .allMatch(installed::isReady)) {
+            return Set.of();
+        }
+        return members().entrySet().stream()
+                .filter(Map.Entry::getValue)
+                .map(Map.Entry::getKey)
+                .collect(Collectors.toSet());
     }
 
     /** An installation for maintenance may have fewer nodes than its volumes. Those without pods still count for the quorum. */

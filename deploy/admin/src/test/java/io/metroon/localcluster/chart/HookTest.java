@@ -149,6 +149,14 @@ class HookTest implements Nodes {
     }
 
     @Test
+    void learnersThatTheValuesDoNotName_doNotCountForTheQuorum() throws Exception {
+        run(5, "");
+        members.putAll(Map.of(4, true, 5, true));
+        server.objects.remove("pods/m-1");
+        refuses("cost the quorum", "nodes: 5, checksum: other");
+    }
+
+    @Test
     void growth_needsEmptyVolumes_andOnlyFewerNodesRemoveMembers() throws Exception {
         server.put("persistentvolumeclaims/data-m-4", "status: {phase: Pending}");
         server.put("persistentvolumeclaims/data-m-5", "status: {phase: Bound}");
