@@ -28,7 +28,6 @@ import io.metroon.namespace.version.Versions;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import org.jspecify.annotations.Nullable;
@@ -134,12 +133,7 @@ public final class VersionRestore {
 
     /** After {@code mv a b; ln -s b a}, the entries of a look new at their real paths. They would be removed, and nothing brought back. */
     private void requireSameWay() {
-        if (root.key().isEmpty() || !root.passesSymlink()) {
-            return;
-        }
-        LookupResult at = root.place();
-        while (at.directory() != root.top()) {
-            at = Objects.requireNonNull(at.above());
+        for (LookupResult at : root.linkedDirectories()) {
             if (!versions.head(root.top(), at, tree.inode(Checks.requireDentry(at)))
                     .standsFor(restore.atNanos())) {
                 throw Checks.refused(

@@ -456,6 +456,13 @@ public final class SumKeeper implements TreeObserver {
         }
     }
 
+    /** Sets the quota of a directory, unless that exceeds it already. */
+    public void limitIfWithin(long directory, Quota quota) {
+        if (directory(directory).now.with(quota).excess(new Usage(1, 0, 0, 1), tree.overlay()) == null) {
+            limit(new UsageKey.OfDirectory(directory), quota);
+        }
+    }
+
     /** The sums at and above a directory that have a quota. */
     List<RowKey> limitedFrom(long directory) {
         List<RowKey> keys = new ArrayList<>();

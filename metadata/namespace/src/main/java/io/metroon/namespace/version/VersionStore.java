@@ -23,7 +23,6 @@ import io.metroon.namespace.tree.TreeKey;
 import io.metroon.namespace.tree.TreeObserver;
 import io.metroon.namespace.usage.Standings;
 import io.metroon.namespace.usage.SumKeeper;
-import io.metroon.namespace.usage.UsageKey;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -400,12 +399,12 @@ public final class VersionStore {
         }
     }
 
-    /** Gives a new directory the quota that an old version had. */
+    /** Gives a directory the quota that an old version had, unless it exceeds that: the files that come back would be refused. */
     void restoreQuota(OldVersion version, long directory) {
         byte[] value = rows.get(new VersionKey.QuotaOf(version.storage().body()));
         if (value != null) {
             ByteReader in = RowFormat.payload(value);
-            charges.sums().limit(new UsageKey.OfDirectory(directory), new Quota(in.int64(), in.int64()));
+            charges.sums().limitIfWithin(directory, new Quota(in.int64(), in.int64()));
         }
     }
 

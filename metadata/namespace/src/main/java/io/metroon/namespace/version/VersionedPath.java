@@ -18,7 +18,7 @@ import io.metroon.namespace.tree.PathWalk;
 import io.metroon.namespace.tree.Permissions;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
@@ -106,15 +106,21 @@ public record VersionedPath(
         return place.dentry() == null || !rest.isEmpty() ? null : tree.inode(place.dentry());
     }
 
-    /** Whether a symlink is on its way. */
-    public boolean passesSymlink() {
-        LookupResult real = place;
-        for (int at = place.path().names().size() - 1; at >= 0; at--, real = real.above()) {
-            if (real == null || !Arrays.equals(real.name(), path.names().get(at).bytes())) {
-                return true;
+    /** The directories below the top that it reaches through a symlink, the deepest first. */
+    public List<LookupResult> linkedDirectories() {
+        List<LookupResult> linked = new ArrayList<>();
+        int at = place.path().names().size() - 1;
+        for (LookupResult real = place; !key.isEmpty() && real.directory() != top(); ) {
+            real = Objects.requireNonNull(real.above());
+            at--;
+            // By identity, as in the walk: a symlink's text may have an equal name.
+            if (!linked.isEmpty()
+                    || at < 0
+                    || real.name() != path.names().get(at).bytes()) {
+                linked.add(real);
             }
         }
-        return real != null && real.named() != null;
+        return linked;
     }
 
     /** How many names the key has. */

@@ -310,6 +310,43 @@ class VersionsTest {
     }
 
     @Test
+    void aRestoreThroughASymlink_makesTheDirectoriesBehindIt() {
+        tester.must(directory("/v/data"), directory("/v/data/x"), content("/v/data/x/f", "old"));
+        tester.must(Tester.link("/link", "/v/data"));
+        long then = root.moment();
+        tester.must(deleteAll("/v/data/x"));
+
+        root.restore("/link/x/f", then);
+
+        assertThat(tester.read("/v/data/x/f")).isEqualTo("old");
+    }
+
+    @Test
+    void aRestoreThroughASymlinkToALaterDirectoryOfTheSameName_isRefused() {
+        tester.must(directory("/v/disk"), directory("/v/data"), content("/v/data/f", "old"));
+        long then = root.moment();
+        tester.must(Tester.rename("/v/data", "/v/disk/data", Command.RenameMode.NOREPLACE));
+        tester.must(Tester.link("/v/data", "disk/data"));
+
+        VersionChange restore = new VersionChange.Restore(path("/v/data/f"), then, VersionChange.NO_ID, new byte[0]);
+
+        assertThat(tester.refused(new Command.OnVersions(restore)).code()).isEqualTo(ErrorCode.EINVAL);
+    }
+
+    /** It would refuse the files that come back. */
+    @Test
+    void aQuotaThatTheNewDirectoryExceeds_staysAway() {
+        tester.must(directory("/v/d"), Tester.quota("/v/d", 2, 8), content("/v/d/f", "old"));
+        long then = root.moment();
+        tester.must(deleteAll("/v/d"), directory("/v/d"), content("/v/d/g", "more than twice the quota"));
+
+        root.restore("/v", then);
+
+        assertThat(tester.read("/v/d/f")).isEqualTo("old");
+        assertThat(tester.usage("/v/d").standings().get(0).quota()).isEqualTo(Quota.NONE);
+    }
+
+    @Test
     void aQuota_comesBackToANewDirectoryOfThatName_unlessItHasOne() {
         tester.must(directory("/v/d"), Tester.quota("/v/d", 7, 8), directory("/v/e"), Tester.quota("/v/e", 7, 8));
         long then = root.moment();
