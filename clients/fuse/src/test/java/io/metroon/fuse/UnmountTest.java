@@ -93,7 +93,7 @@ class UnmountTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"sync", "rewrite", "remove"})
+    @ValueSource(strings = {"sync", "rewrite", "replace", "remove"})
     void aLossBeforeARemount_stopsNoChange_andEndsAsAnyOther(String remedy) {
         Machine machine = mount(false);
         loseUntold(machine, "before a remount");
@@ -102,6 +102,11 @@ class UnmountTest {
         switch (remedy) {
             case "sync" -> assertThatThrownBy(machine::sync).hasMessage("EIO");
             case "rewrite" -> machine.kernel.writeFile(ROOT, "f", "again");
+            case "replace" -> {
+                machine.kernel.stat(ROOT, "f");
+                machine.kernel.writeFile(ROOT, "f.new", "again");
+                machine.kernel.rename(ROOT, "f.new", "f");
+            }
             default -> {
                 machine.kernel.stat(ROOT, "f");
                 machine.kernel.remove(ROOT, "f", false);

@@ -142,6 +142,22 @@ class MountProcessTest {
         assertThat(mounts.sh("cat .metroon/mounts/m-*/log.1")).contains("changes are lost");
     }
 
+    @Test
+    void aMountThatWasAborted_isUnmountedThoughAProgramIsInIt() throws Exception {
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to abort");
+        Path mounted = mounts.mount("/", "m");
+        ProcessHandle process = mounts.process("m");
+        Process inside = new ProcessBuilder("cat").directory(mounted.toFile()).start();
+        try {
+            mounts.sh("! umount -f m 2> /dev/null");
+            process.onExit().get(1, TimeUnit.MINUTES);
+
+            assertThat(mounts.unmount(mounted)).contains("is unmounted");
+        } finally {
+            inside.destroy();
+        }
+    }
+
     /** The script says what it checks. */
     @Test
     void programsGoOn_throughHandoversAndCrashes() throws Exception {

@@ -22,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -33,7 +34,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The process that serves a mount. Its state directory has the file {@code pid}, which it writes when the mount is ready
  * and holds locked until it has sent everything, and in the background its output in {@code log}. If changes are lost, it adds a line to
- * {@code pid} for the command that unmounts. If all are stored, it deletes the file. One that is left without a lock tells of a crash.
+ * {@code pid} for the command that unmounts. The file {@code unstored-PID} exists until it has stored everything, so one that
+ * outlasts the process tells of a crash. Earlier releases have none.
  *
  * <p>A bind mount or another mount namespace keeps the process alive after an unmount. So that command also creates {@code sync-PID},
  * which the process deletes when it has stored the changes so far.
@@ -41,6 +43,7 @@ import org.jspecify.annotations.Nullable;
  * @param state see {@link MountState}
  */
 record MountProcess(MountPoint point, Path state) {
+    private static final String UNSTORED = "unstored-";
     private static final long POLL_MILLIS = 20;
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
 
@@ -54,6 +57,10 @@ record MountProcess(MountPoint point, Path state) {
 
     private Path syncRequest(String process) {
         return state.resolve("sync-" + process);
+    }
+
+    private Path unstored(String process) {
+        return state.resolve(UNSTORED + process);
     }
 
     private Path pid() {
@@ -118,9 +125,7 @@ record MountProcess(MountPoint point, Path state) {
                     point.directory()
                             + " can't be handed over: it was mounted by another user, with --foreground or by version 0.1.0. Unmount it, and mount again");
         }
-        for (long began = System.nanoTime();
-                !isServedBy(next.get().toString());
-                TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
+        for (long began = System.nanoTime(); !isServedBy(next.get()); TimeUnit.MILLISECONDS.sleep(POLL_MILLIS)) {
             if (ProcessHandle.of(next.get()).isEmpty()) {
                 throw new IOException("the new process for " + point.directory() + " has ended: see " + log());
             } else if (System.nanoTime() - began > RESTART_TIMEOUT.toNanos()) {
@@ -134,9 +139,9 @@ record MountProcess(MountPoint point, Path state) {
         return Long.toString(ProcessHandle.current().pid());
     }
 
-    private boolean isServedBy(String process) throws IOException {
+    private boolean isServedBy(long process) throws IOException {
         try {
-            return Files.isRegularFile(pid()) && Files.readString(pid()).startsWith(process + "\n");
+            return Files.readString(pid()).startsWith(process + "\n");
         } catch (NoSuchFileException inBetween) {
             return false;
         }
@@ -200,6 +205,8 @@ record MountProcess(MountPoint point, Path state) {
     private FileChannel pidFile() throws IOException {
         Files.createDirectories(state);
         Files.deleteIfExists(pid());
+        forgetCrashes();
+        Files.createFile(unstored(ownId()));
         FileChannel file = FileChannel.open(pid(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
             var unused = file.lock();
@@ -268,12 +275,20 @@ record MountProcess(MountPoint point, Path state) {
         }
     }
 
-    /** The file may be that of a later mount, and after a handover it stays for the next process to replace. */
+    /** After a handover, the next process has changes to store. */
     private void confirmStored(Mount mount) throws IOException {
-        if (!mount.isSuspended() && isServedBy(ownId())) {
-            Files.deleteIfExists(pid());
+        if (!mount.isSuspended() && Files.exists(unstored(ownId()))) {
+            Files.deleteIfExists(unstored(ownId()));
         }
         tidyIfLast();
+    }
+
+    private void forgetCrashes() throws IOException {
+        for (String name : Objects.requireNonNullElse(state.toFile().list(), new String[0])) {
+            if (name.startsWith(UNSTORED)) {
+                Files.deleteIfExists(state.resolve(name));
+            }
+        }
     }
 
     /** After a lazy unmount, the state may be that of a later mount. */
@@ -288,6 +303,7 @@ record MountProcess(MountPoint point, Path state) {
     /** Leaves a log that has something to say. */
     private void tidy() throws IOException {
         Files.deleteIfExists(counters());
+        forgetCrashes();
         new KeeperDirectories(state).tidy();
         if (log().toFile().length() == 0) {
             Files.deleteIfExists(log());
@@ -340,7 +356,7 @@ record MountProcess(MountPoint point, Path state) {
                 TimeUnit.MILLISECONDS.sleep(POLL_MILLIS);
             }
             boolean answered = asked && !Files.deleteIfExists(request);
-            confirmed = answered || !isServedBy(process);
+            confirmed = answered || !Files.exists(unstored(process));
             said = read(file);
         }
         tidyIfLast();

@@ -231,9 +231,11 @@ public final class Restartable extends Forwarding<Caller> {
     @Override
     public void rename(Caller caller, long directory, byte[] name, long toDirectory, byte[] toName, int flags) {
         writable(caller, directory);
+        Node replaced = readyChild(caller, toDirectory, toName);
+        long node = replaced == null || (flags & FileSystem.RENAME_EXCHANGE) != 0 ? 0 : replaced.id;
         files.keepingReaders(
-                readyChild(caller, toDirectory, toName),
-                returning(() -> super.rename(caller, directory, name, toDirectory, toName, flags)));
+                replaced, returning(() -> super.rename(caller, directory, name, toDirectory, toName, flags)));
+        files.damage.removed(node);
     }
 
     /** The entry that is about to lose a name. Its readers can be opened again only until then. */
