@@ -22,6 +22,7 @@ import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
+import io.metroon.node.content.NodeContent;
 import io.metroon.replica.log.NodeIdentity;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -202,6 +203,9 @@ public final class FirstStart {
                 .anyMatch(node -> node.id().equals(String.valueOf(replaced))
                         && node.membership().role().equals("learner"));
         StoreId identity = founding.cluster().formatNewcomer(config.node(), config.data(), epochToJoinFrom(cluster));
+        if (cluster.nodes().stream().anyMatch(node -> node.alarms().contains(NodeContent.KEEPS_CHUNKS_ALARM))) {
+            empty.keepChunks();
+        }
         ClusterChange.Newcomer newcomer = new ClusterChange.Newcomer(
                 config.node(),
                 identity.toString(),

@@ -4,11 +4,13 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.client.ClusterChange;
 import io.metroon.consensus.epoch.ClusterId;
 import io.metroon.consensus.epoch.EpochConfig;
+import io.metroon.node.config.EmptyDirectory;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.PeerStatusClient;
 import io.metroon.replica.log.Meta;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -57,6 +59,11 @@ final class JoiningNodes {
         Meta meta = NodeStore.format(home, clusterId(cluster), node.id(), known)
                 .meta()
                 .orElseThrow();
+        if (cluster.nodes().stream()
+                .anyMatch(member -> Files.exists(
+                        NodeDirectory.of(directory.path(), member.id()).keepChunks()))) {
+            new EmptyDirectory(home).keepChunks();
+        }
         ClusterFile with = cluster.without(node.id()).plus(node);
         new SharedSecret(directory).share(with);
         new LocalCertificates(directory).share(with);

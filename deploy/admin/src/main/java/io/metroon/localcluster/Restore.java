@@ -45,6 +45,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -137,7 +139,7 @@ public record Restore(
                 Files.createDirectories(home.root());
                 contents.add(ChunkDirectory.open(home.content())::write);
             }
-            Restored restored = format(founding, state, homes, contents);
+            Restored restored = format(founding, state, homes, contents, () -> 0);
             plan.identified(founding.cluster().toString()).completed().write(directory);
             PrivateFiles.tighten(building.path(), 1);
             if (Files.exists(target.path())) {
@@ -161,7 +163,10 @@ public record Restore(
                     founding.beginningWith(first(founding, state).hash()),
                     state,
                     Map.of(node.node(), new NodeDirectory(node.data())),
-                    List.of((chunk, bytes) -> disks.write(chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.PACKING)));
+                    List.of((chunk, bytes) -> disks.write(chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.PACKING)),
+                    () -> IntStream.range(0, 1 << Byte.SIZE)
+                            .mapToLong(part -> disks.list(part).size())
+                            .sum());
         } catch (IOException | LocalClusterException | RuntimeException e) {
             // In a container, the next attempt founds another cluster.
             disks.abandon();
@@ -175,11 +180,13 @@ public record Restore(
         return new RestoreSource.State(revision, state.hash().then(new Hash128(revision, 0)));
     }
 
+    /** {@code onDisks} counts the chunks on disks that may have served before. */
     private Restored format(
             ClusterBootstrap founding,
             RestoreSource.State state,
             Map<Integer, NodeDirectory> homes,
-            List<ContentReader.Sink> contents)
+            List<ContentReader.Sink> contents,
+            LongSupplier onDisks)
             throws IOException, LocalClusterException {
         SnapshotStore.@Nullable Snapshot snapshot = null;
         for (NodeDirectory home : homes.values()) {
@@ -200,6 +207,11 @@ public record Restore(
                 throw lacksContent(held);
             }
         }
+        // The old disks, or the directory of an old node that the operator brings, may have the last copies of later
+        // chunks.
+        boolean keepsChunks = location.isPresent()
+                ? onDisks.getAsLong() > 0
+                : lacking.chunks() > 0 || onDisks.getAsLong() > held.chunks();
         for (NodeDirectory home : homes.values()) {
             if (keys.keys().isPresent()) {
                 Keyring found = keys.keys().get();
@@ -209,12 +221,14 @@ public record Restore(
                         out -> out.write(found.withPlainChunks(found.plainChunks() && location.isPresent())
                                 .encode()));
             }
-            // The operator may bring the directory of an old node, with the last copies of later chunks.
-            if (location.isPresent() || lacking.chunks() > 0) {
+            if (location.isPresent()) {
                 Unfinished.file(
-                        location.isPresent() ? home.firstBucket() : home.keepChunks(),
+                        home.firstBucket(),
                         true,
-                        out -> out.write(location.orElse("").getBytes(StandardCharsets.UTF_8)));
+                        out -> out.write(location.get().getBytes(StandardCharsets.UTF_8)));
+            }
+            if (keepsChunks) {
+                Unfinished.file(home.keepChunks(), true, out -> {});
             }
         }
         // Last, so that no node can start with a part of the backup.

@@ -13,9 +13,11 @@ import io.metroon.node.archive.History;
 import io.metroon.node.config.Founding;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
+import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.SecretFile;
 import io.metroon.node.config.TlsFiles;
 import io.metroon.replica.snapshot.BackupFile;
+import io.metroon.testing.FaultyDisk;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -92,6 +94,48 @@ class SeveralMachinesTest {
                         .until(() -> seen(client, 3).membership().role().equals("voter"));
             }
         }
+    }
+
+    /** The old directory, which was put aside, refers to them. */
+    @Test
+    @Tag("full")
+    void aRestoreOnTheOldDisks_keepsLaterChunks_alsoAtNodesThatJoin_untilATakeOver() throws Exception {
+        Path disk = FaultyDisk.create(temporary.resolve("disk")).path();
+        String setting = "content: {directories: [" + disk + "]}\n";
+        Path backup;
+        try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
+            Files.writeString(origin.config(1), setting, StandardOpenOption.APPEND);
+            origin.firstStart(1).init();
+            origin.start(1);
+            try (MetroonClient client = origin.client(1)) {
+                client.blocking().putContent("/large", LARGE);
+                backup = backUp(client, "backup");
+                client.blocking().putContent("/later", new byte[LARGE.length + 1]);
+            }
+        }
+        try (Machines elsewhere = new Machines(temporary.resolve("elsewhere"), 1)) {
+            restore(elsewhere, 1, backup);
+            assertThat(new NodeDirectory(elsewhere.data(1)).keepChunks()).doesNotExist();
+        }
+        try (Machines machines = new Machines(temporary.resolve("restored"), 1)) {
+            Files.writeString(machines.config(1), setting, StandardOpenOption.APPEND);
+            Files.writeString(disk.resolve("metroon-disk"), "");
+            restore(machines, 1, backup);
+            machines.start(1);
+            try (MetroonClient client = machines.client(1)) {
+                assertThat(client.blocking().exists("/later")).isFalse();
+                joinAsSecondVoter(machines, machines.add(), client);
+                Awaitility.await().atMost(TIMEOUT).until(() -> keepsChunks(client, 1) && keepsChunks(client, 2));
+
+                client.blocking().space().takeOver();
+
+                Awaitility.await().atMost(TIMEOUT).until(() -> !keepsChunks(client, 1) && !keepsChunks(client, 2));
+            }
+        }
+    }
+
+    private static boolean keepsChunks(MetroonClient client, int node) {
+        return seen(client, node).alarms().stream().anyMatch(alarm -> alarm.startsWith("no chunk is deleted"));
     }
 
     @Test

@@ -223,7 +223,7 @@ final class NodeComponents {
         facades.add(new AdminFacade(view, admin, backups));
         facades.add(new SpaceFacade(content.admin(), content.checks()));
         facades.add(new PeerStatusFacade(view, guard));
-        facades.add(new PeerMembersFacade(keys.cluster(), view, admin, guard, startup));
+        facades.add(new PeerMembersFacade(keys.cluster(), view, admin, guard, startup, content::keepsChunksOfRestore));
         facades.add(guard);
         facades.add(new AuditFacade(directory.auditLog(), NodeLog::flushAudit));
         identityProvider = identityProvider(vertx, config);

@@ -257,6 +257,23 @@ class BootstrapTest {
         assertThat(root.resolve("data-3/catching-up")).doesNotExist();
     }
 
+    /** Its disks for content may have the last copies of what the restored node lacks. */
+    @Test
+    void aNodeThatJoins_keepsAllChunks_whileAnotherDoesSoAfterARestore() throws Exception {
+        plan(EpochConfig.Engine.PAXOS, Instant.MAX);
+        start(1, 2, 3);
+        awaitHealth("UP", 1, 2, 3);
+        assertThat(root.resolve("data-3/keep-chunks")).doesNotExist();
+        Files.createFile(root.resolve("data-2/keep-chunks"));
+
+        stop(3);
+        wipe(3);
+        start(3);
+        awaitHealth("UP", 3);
+
+        assertThat(root.resolve("data-3/keep-chunks")).exists();
+    }
+
     @Test
     void aReplacedNode_thatRestartsBeforeItHasEverything_isStillNotReady() throws Exception {
         plan(EpochConfig.Engine.PAXOS, Instant.MAX);

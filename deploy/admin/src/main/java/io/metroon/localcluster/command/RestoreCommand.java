@@ -15,6 +15,7 @@ import io.metroon.localcluster.LocalClusterException;
 import io.metroon.localcluster.Restore;
 import io.metroon.node.archive.Archive;
 import io.metroon.node.archive.History;
+import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -255,6 +256,11 @@ public final class RestoreCommand extends LocalCommand {
                             ? "Start it, and the others with empty volumes"
                             : "Restore the same on the machines of the others, and start the nodes"));
             lines.addAll(keepS3Keys(oldSecret, node.secret(), given.config().data()));
+            if (restored.lacking().chunks() == 0
+                    && Files.exists(new NodeDirectory(given.config().data()).keepChunks())) {
+                lines.add(
+                        "The disks for content have chunks of the old cluster. The node deletes none until you run metroon space take-over");
+            }
         }
         if (!restored.recipients().isEmpty()) {
             lines.add("The new cluster encrypts for " + String.join(" and ", restored.recipients()));

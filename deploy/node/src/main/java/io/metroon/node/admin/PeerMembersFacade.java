@@ -22,6 +22,7 @@ import io.vertx.core.http.HttpMethod;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,8 +41,17 @@ public final class PeerMembersFacade implements Facade {
     private final ClusterChangeRoutes changes;
     private final PeerGuard guard;
     private final Startup startup;
+    private final BooleanSupplier keepsChunks;
 
-    public PeerMembersFacade(String cluster, ClusterView view, ClusterAdmin admin, PeerGuard guard, Startup startup) {
+    /** {@code keepsChunks} says whether this node deletes no chunk since a restore. */
+    public PeerMembersFacade(
+            String cluster,
+            ClusterView view,
+            ClusterAdmin admin,
+            PeerGuard guard,
+            Startup startup,
+            BooleanSupplier keepsChunks) {
+        this.keepsChunks = keepsChunks;
         this.cluster = cluster;
         this.view = view;
         this.admin = admin;
@@ -67,6 +77,7 @@ public final class PeerMembersFacade implements Facade {
             json.writeStartObject();
             json.writeStringField("cluster", cluster);
             json.writeBinaryField("epoch", epoch);
+            json.writeBooleanField("keepsChunks", keepsChunks.getAsBoolean());
             json.writeEndObject();
         })));
     }

@@ -185,10 +185,10 @@ final class Discovery {
         Running newest = running.get(0);
         if (newest.epoch().lists(config.node(), store)) {
             if (newest.epoch().epoch() == 1) {
-                return format(newest.cluster(), newest.epoch(), "is a first member of");
+                return format(running, newest.epoch(), "is a first member of");
             }
             if (asked != null) {
-                return format(newest.cluster(), asked, "was admitted to");
+                return format(running, asked, "was admitted to");
             }
             // A newcomer must start from an epoch before its own, and a restart has lost that. It takes its own place.
             store = directory.drawStore();
@@ -202,7 +202,7 @@ final class Discovery {
                 refusals.add(refused.getMessage());
                 continue;
             }
-            return format(newest.cluster(), newest.epoch(), "was admitted to");
+            return format(running, newest.epoch(), "was admitted to");
         }
         return Optional.of("for admission, which needs a quorum of the others and their copies of the content: "
                 + String.join("; ", refusals));
@@ -216,6 +216,13 @@ final class Discovery {
         target.addParam("http", config.own().http().toString());
         target.addParam("learner", Boolean.toString(plan.learners().contains(config.node())));
         return target.toString();
+    }
+
+    private Optional<String> format(List<Running> running, EpochConfig epoch, String how) throws IOException {
+        if (running.stream().anyMatch(Running::keepsChunks)) {
+            directory.keepChunks();
+        }
+        return format(running.get(0).cluster(), epoch, how);
     }
 
     private Optional<String> format(ClusterId cluster, EpochConfig epoch, String how) throws IOException {

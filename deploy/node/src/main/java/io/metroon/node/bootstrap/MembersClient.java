@@ -53,8 +53,8 @@ public final class MembersClient {
         }
     }
 
-    /** A node with data, and the newest epoch that it knows. */
-    record Running(Peer peer, ClusterId cluster, EpochConfig epoch) implements Answer {
+    /** A node with data, the newest epoch that it knows, and whether it deletes no chunk since a restore. */
+    record Running(Peer peer, ClusterId cluster, EpochConfig epoch, boolean keepsChunks) implements Answer {
         @Override
         public String toString() {
             return "node " + peer.node() + " is in cluster " + cluster;
@@ -117,7 +117,8 @@ public final class MembersClient {
                     : new Running(
                             peer,
                             ClusterId.parse(said.path("cluster").asText()),
-                            EpochConfigCodec.decode(said.required("epoch").binaryValue()));
+                            EpochConfigCodec.decode(said.required("epoch").binaryValue()),
+                            said.path("keepsChunks").asBoolean());
         } catch (IOException | IllegalArgumentException e) {
             return new Silent(peer, String.valueOf(e.getMessage()));
         }

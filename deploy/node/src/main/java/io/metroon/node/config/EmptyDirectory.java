@@ -34,7 +34,7 @@ public record EmptyDirectory(NodeDirectory directory) {
             Set.of("place", STORE_ID, STORE_ID + ".tmp", PERMIT, PERMIT + ".tmp");
 
     /** What a crash in {@link #format} leaves. */
-    private static final Pattern HALF_FORMATTED = Pattern.compile("log|secret.*|meta.*|" + CATCHING_UP);
+    private static final Pattern HALF_FORMATTED = Pattern.compile("log|secret.*|meta.*|keep-chunks|" + CATCHING_UP);
 
     public boolean isFormatted() throws IOException {
         return Files.isDirectory(directory.root()) && MetaFile.isFormatted(disk());
@@ -112,6 +112,13 @@ public record EmptyDirectory(NodeDirectory directory) {
     /** Call it before {@link #format}, or for a missed disk. Until {@link #markCaughtUp}, each start knows that the node lacks content. */
     public void markCatchingUp() throws IOException {
         SmallFile.write(disk(), CATCHING_UP, new byte[0]);
+        disk().syncDirectory("");
+    }
+
+    /** For a newcomer to a cluster that deletes no chunk since a restore. Its disks for content may have the last copies. */
+    public void keepChunks() throws IOException {
+        SmallFile.write(
+                disk(), directory.root().relativize(directory.keepChunks()).toString(), new byte[0]);
         disk().syncDirectory("");
     }
 

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * The rule by which chunks are deleted, as a function of the facts at one moment. The leader <em>collects</em> a dead chunk with a log entry,
  * and from then on any node may <em>delete</em> it. A bucket that is shared with another cluster refuses deletions by itself.
  *
- * @param suspended whether this node deletes nothing: it sends a backup, writes a base, was restored without content, or distrusts its state
+ * @param suspended whether this node deletes nothing: it sends a backup, writes a base, awaits a take-over after a restore, or distrusts its state
  * @param listsDead whether the feature level keeps the list of dead chunks
  * @param keepMillis how long dead chunks stay for backups, by the safest setting of all members
  * @param nowMillis the log clock

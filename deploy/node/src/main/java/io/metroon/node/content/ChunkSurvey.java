@@ -16,6 +16,7 @@ import io.metroon.node.peer.Peer;
 import io.metroon.node.peer.PeerClient;
 import io.metroon.node.peer.PeerGuard;
 import io.metroon.node.peer.PeerKeys;
+import io.metroon.replica.LossOfQuorumRecovery;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Promise;
@@ -28,6 +29,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 
 /** {@code /peer/v1/survey}: a node asks another what it knows of some chunks. Internal, as {@link ChunkFacade} is. Thread-safe. */
@@ -37,6 +39,7 @@ final class ChunkSurvey {
     private static final String PATH = "/peer/v1/survey";
     private static final String READ = "metroon-survey-read";
     private static final String AWAY = "metroon-survey-away";
+    private static final String EPOCH = "metroon-survey-epoch";
     private static final String MEDIA_TYPE = "application/octet-stream";
     private static final int CONNECTIONS_MAX = 2;
     private static final long TIMEOUT_MILLIS = 10_000;
@@ -45,6 +48,7 @@ final class ChunkSurvey {
     private final OwnDisk disk;
     private final ContentStore.Holdings holdings;
     private final LostChunks lost;
+    private final LongSupplier epoch;
 
     /** What a node says of a chunk. An answer has the first letter for each chunk. */
     enum State {
@@ -74,7 +78,14 @@ final class ChunkSurvey {
         }
     }
 
-    ChunkSurvey(Vertx vertx, PeerKeys keys, OwnDisk disk, ContentStore.Holdings holdings, LostChunks lost) {
+    ChunkSurvey(
+            Vertx vertx,
+            PeerKeys keys,
+            OwnDisk disk,
+            ContentStore.Holdings holdings,
+            LostChunks lost,
+            LongSupplier epoch) {
+        this.epoch = epoch;
         this.lost = lost;
         this.disk = disk;
         this.holdings = holdings;
@@ -109,6 +120,10 @@ final class ChunkSurvey {
     Facade facade(PeerGuard guard) {
         return () -> List.of(Resource.at(Access.PEER, PATH).changes(HttpMethod.POST, MEDIA_TYPE, call -> {
             guard.require(call);
+            String asking = call.headers().get(EPOCH);
+            if (asking != null && LossOfQuorumRecovery.liesBetween(Long.parseLong(asking), epoch.getAsLong())) {
+                throw HttpErrors.invalid("a recovery of the quorum lies between the epochs of these nodes");
+            }
             boolean read = call.headers().contains(READ);
             String named = call.headers().get(AWAY);
             Set<String> away = named == null ? Set.of() : Set.copyOf(List.of(named.split(",", -1)));
@@ -169,6 +184,11 @@ final class ChunkSurvey {
     /** The same; with {@code read} the node verifies each file, so ask for few bytes. */
     Future<List<State>> ask(Peer peer, List<Chunk> chunks, boolean read) {
         return send(peer, chunks, read ? Map.of(READ, "true") : Map.of());
+    }
+
+    /** The same for a node that deletes what is called garbage. It fails at a node of a history that a recovery has split off. */
+    Future<List<State>> askInOwnHistory(Peer peer, List<Chunk> chunks) {
+        return send(peer, chunks, Map.of(EPOCH, Long.toString(epoch.getAsLong())));
     }
 
     /** Asks a node also what the members with these store ids have told it. */

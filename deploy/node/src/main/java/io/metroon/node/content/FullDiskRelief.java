@@ -50,8 +50,8 @@ final class FullDiskRelief {
     }
 
     private boolean deleteGarbage(Peer peer, List<Chunk> chunks) throws IOException {
-        List<ChunkSurvey.State> states =
-                Transfers.await(survey.ask(peer, chunks).otherwise(List.of()).toCompletionStage());
+        List<ChunkSurvey.State> states = Transfers.await(
+                survey.askInOwnHistory(peer, chunks).otherwise(List.of()).toCompletionStage());
         for (int index = 0; index < states.size() && !holdings.keepsAll(); index++) {
             if (states.get(index) == ChunkSurvey.State.GARBAGE && disk.disks().delete(chunks.get(index))) {
                 counts.deleted(1);

@@ -44,6 +44,13 @@ import java.util.stream.Stream;
 
 /** The content store of a node, connected to the cluster and the namespace. The package comment lists its parts. Thread-safe. */
 public final class NodeContent {
+    /** Within this time, a leader whose disk is low hands over to a member with room. */
+    public static final Duration HANDOVER = Duration.ofSeconds(3);
+
+    /** {@code node join} looks for this text, also at members of earlier releases. */
+    public static final String KEEPS_CHUNKS_ALARM =
+            "no chunk is deleted since the restore; \"metroon space take-over\" allows it";
+
     private static final long TICK_MILLIS = 1_000;
     private static final long DISKS_MILLIS = 3_000;
 
@@ -123,7 +130,8 @@ public final class NodeContent {
         holdings =
                 new NodeHoldings(namespace, replica, settings, store::placement, clockMillis, directory.keepChunks());
         lost = new LostChunks(directory.lostChunks());
-        ChunkSurvey survey = new ChunkSurvey(vertx, keys, disk, holdings, lost);
+        ChunkSurvey survey = new ChunkSurvey(
+                vertx, keys, disk, holdings, lost, () -> Math.max(meta.current().epoch(), replica.epoch()));
         store.surveyWith(survey);
         repair = new ChunkRepair(disks, backlog, holdings, counts, new LossInquiry(replica, survey, lost), sweepMillis);
         exams = new NodeExams(vertx, keys, replica, nodeDisks);
@@ -497,14 +505,19 @@ public final class NodeContent {
         return replica.leads();
     }
 
-    /** Whether the disk is so low that deleted content must go now. */
-    public boolean freesAtOnce() {
-        return holdings.freesAtOnce();
+    /** Whether this node deletes no chunk until a take-over. */
+    public boolean keepsChunksOfRestore() {
+        return holdings.hasRestoreMark();
     }
 
-    /** Whether that is because of the disks for content, which are not those of the logs. */
-    public boolean areDisksFull() {
-        return holdings.areContentDisksFull();
+    /** To be called several times within {@link #HANDOVER}. Never blocks. */
+    public void watchRoom() {
+        holdings.watchRoom();
+    }
+
+    /** Whether low disks stop the cluster's writes, so that deleted content must go now. */
+    public boolean freesAtOnce() {
+        return holdings.freesAtOnce();
     }
 
     /** Whether unused chunks could be deleted if the log clock advanced: without writes it stands still. */

@@ -38,6 +38,9 @@ final class NodeHoldings implements ContentStore.Holdings {
     /** The ages of the bases that are being written. */
     private final Map<Object, LongSupplier> bases = new ConcurrentHashMap<>();
 
+    /** When this node was last seen to follow, or to have room. */
+    private volatile long lastWellNanos = System.nanoTime();
+
     private volatile boolean restored;
     private volatile boolean contentDisksFull;
     private volatile Supplier<Optional<ArchiveProgress>> archive = Optional::empty;
@@ -46,7 +49,7 @@ final class NodeHoldings implements ContentStore.Holdings {
      * The holdings of a node.
      *
      * @param clockMillis the log clock
-     * @param restoreMark the file by which a restore without content forbids deletions
+     * @param restoreMark the file by which a restore forbids deletions
      */
     NodeHoldings(
             Namespace namespace,
@@ -68,15 +71,17 @@ final class NodeHoldings implements ContentStore.Holdings {
         restored = Files.exists(restoreMark);
     }
 
+    boolean hasRestoreMark() {
+        return restored;
+    }
+
     void deleteRestoreMark() throws IOException {
         Files.deleteIfExists(restoreMark);
         readRestoreMark();
     }
 
     List<String> alarms() {
-        return restored
-                ? List.of("no chunk is deleted since the restore; \"metroon space take-over\" allows it")
-                : List.of();
+        return restored ? List.of(NodeContent.KEEPS_CHUNKS_ALARM) : List.of();
     }
 
     void keepFor(Supplier<ArchiveProgress> progress) {
@@ -101,7 +106,7 @@ final class NodeHoldings implements ContentStore.Holdings {
 
     private boolean keepsForBase() {
         return bases.values().stream()
-                .anyMatch(ageMillis -> ChunkRetention.waitsForArchive(ageMillis.getAsLong(), freesAtOnce()));
+                .anyMatch(ageMillis -> ChunkRetention.waitsForArchive(ageMillis.getAsLong(), needsRoom()));
     }
 
     /** Whether something on this node needs all its chunks, garbage included. */
@@ -113,11 +118,7 @@ final class NodeHoldings implements ContentStore.Holdings {
         return !keepsAll() && replica.isTrusted();
     }
 
-    /** Whether the voters' disks for content, apart from those of their logs, stop large writes. */
-    boolean areContentDisksFull() {
-        return contentDisksFull;
-    }
-
+    /** Notes whether the voters' disks for content, apart from those of their logs, stop large writes. */
     void contentDisksFull(boolean full) {
         contentDisksFull = full;
     }
@@ -126,8 +127,19 @@ final class NodeHoldings implements ContentStore.Holdings {
         return placement.get().isOnDisks();
     }
 
-    /** Whether the disk is so low that deleted content must go now. Chunks in another store take no room here. */
+    void watchRoom() {
+        if (!replica.leads() || !replica.isDiskLow()) {
+            lastWellNanos = System.nanoTime();
+        }
+    }
+
+    /** Whether deleted content must go now on all nodes. A leader stays on a low disk only if no other member can take over. */
     boolean freesAtOnce() {
+        return needsRoom() && (contentDisksFull || System.nanoTime() - lastWellNanos >= NodeContent.HANDOVER.toNanos());
+    }
+
+    /** Chunks in another store take no room here. */
+    private boolean needsRoom() {
         return (replica.isDiskLow() || contentDisksFull)
                 && usesDisks()
                 && Feature.DEAD_CHUNKS.isIn(namespace.featureLevel());

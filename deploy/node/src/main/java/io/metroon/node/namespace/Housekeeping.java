@@ -32,7 +32,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Housekeeping implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration HANDOVER = Duration.ofSeconds(3);
     private static final long RETRY_MILLIS = 15;
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(5);
 
@@ -47,8 +46,6 @@ public final class Housekeeping implements Runnable {
     private final Duty freeing = new Duty("deleted data can't be freed and scheduled snapshots can't be taken");
     private boolean restoredLast;
     private long steps;
-    /** When this node was last seen to follow, or to have room. */
-    private volatile long lastWellNanos = System.nanoTime();
 
     /** When this node was last seen to have room, or the cluster to take writes. */
     private volatile long lastWritableNanos = System.nanoTime();
@@ -96,9 +93,7 @@ public final class Housekeeping implements Runnable {
     public void runIfDue() {
         CompletableFuture<?> unused = (needsRoom() ? replica.admitsGrowth() : CompletableFuture.completedFuture(true))
                 .thenAccept(this::noteWritable);
-        if (!leads() || !needsRoom()) {
-            lastWellNanos = System.nanoTime();
-        }
+        content.watchRoom();
         if (leads() || needsRoom() || service.isInDoubt() || content.waitsForClock(service.clockMillis())) {
             try {
                 executor.execute(this);
@@ -112,7 +107,7 @@ public final class Housekeeping implements Runnable {
         if (writable) {
             lastWritableNanos = System.nanoTime();
         }
-        writesStopped = System.nanoTime() - lastWritableNanos >= HANDOVER.toNanos();
+        writesStopped = System.nanoTime() - lastWritableNanos >= NodeContent.HANDOVER.toNanos();
     }
 
     private boolean needsRoom() {
@@ -171,12 +166,8 @@ public final class Housekeeping implements Runnable {
         underWay = true;
     }
 
-    /** A leader stays on a low disk only if no other member can take over, so then the cluster takes no writes. */
     private long retention() {
-        return content.freesAtOnce()
-                        && (content.areDisksFull() || System.nanoTime() - lastWellNanos >= HANDOVER.toNanos())
-                ? 0
-                : content.retention().lingerMillis();
+        return content.freesAtOnce() ? 0 : content.retention().lingerMillis();
     }
 
     private boolean hasReclaimable(boolean leads) {

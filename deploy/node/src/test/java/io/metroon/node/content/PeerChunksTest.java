@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.content.ChunkBytes;
+import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.Hashes;
@@ -30,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -82,6 +84,48 @@ class PeerChunksTest {
                 .isInstanceOfSatisfying(
                         ContentStoreException.class,
                         failure -> assertThat(failure.kind()).isEqualTo(kind));
+    }
+
+    /** After a recovery, the old voters don't know the survivor's new chunks, and have the same cluster id. */
+    @Test
+    void aNodeOfAnotherHistory_isNotToldWhatIsGarbage(Vertx vertx, @TempDir Path directory) {
+        ContentStore.Holdings none = new ContentStore.Holdings() {
+            @Override
+            public boolean holds(Chunk chunk) {
+                return false;
+            }
+
+            @Override
+            public List<Chunk> held(Chunk after, int chunksMax) {
+                return List.of();
+            }
+
+            @Override
+            public boolean isGarbage(Chunk chunk) {
+                return true;
+            }
+
+            @Override
+            public boolean leads() {
+                return false;
+            }
+        };
+        OwnDisk disk = new OwnDisk(disks, stored -> {}, unreadable -> {});
+        LongFunction<ChunkSurvey> inEpoch =
+                epoch -> new ChunkSurvey(vertx, KEYS, disk, none, new LostChunks(directory), () -> epoch);
+        PeerGuard guard = new PeerGuard(KEYS, System::nanoTime);
+        try (RunningGateway old =
+                new RunningGateway(vertx, guard, inEpoch.apply(3).facade(guard))) {
+            Peer voter = new Peer(1, Address.loopback(old.port));
+
+            assertThat(inEpoch.apply(1).askInOwnHistory(voter, List.of(CHUNK)).await())
+                    .containsExactly(ChunkSurvey.State.GARBAGE);
+            assertThat(inEpoch.apply(1_003)
+                            .askInOwnHistory(voter, List.of(CHUNK))
+                            .otherwise(List.of())
+                            .await())
+                    .isEmpty();
+        }
     }
 
     @Test
