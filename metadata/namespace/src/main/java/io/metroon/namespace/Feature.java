@@ -150,7 +150,9 @@ public enum Feature {
     /** A schedule is stopped neither by a name that is taken, nor by a lack of room, nor by a user who holds its snapshots. */
     STEADY_SCHEDULES(14),
     /** A small rollback restores nothing in a directory that it replaces with a copy. */
-    COPIES_IN_ROLLBACKS(14);
+    COPIES_IN_ROLLBACKS(14),
+    /** Housekeeping frees chunks also while deleted trees and snapshots are left to free. */
+    CHUNKS_BESIDE_TREES(14);
 
     private final int level;
 

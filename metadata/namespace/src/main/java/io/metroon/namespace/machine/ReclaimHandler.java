@@ -98,6 +98,11 @@ record ReclaimHandler(
     /** Returns how many more entries may be freed. */
     private int free(Command.Reclaim reclaim) {
         int left = reclaim.entriesMax();
+        if (tree.has(Feature.CHUNKS_BESIDE_TREES)) {
+            // A large tree takes minutes, and it is chunks that fill the disks.
+            int half = left / 2;
+            left -= half - tree.extents().reclaim(half, reclaim.retentionMillis());
+        }
         Restores pending = Restores.of(tree.rows());
         OptionalLong detached = firstDetached(pending);
         while (left > 0 && detached.isPresent() && !tree.rows().isSpent()) {

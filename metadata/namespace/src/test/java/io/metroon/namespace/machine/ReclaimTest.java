@@ -8,9 +8,13 @@ import static io.metroon.namespace.machine.Tester.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Usage;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class ReclaimTest {
@@ -39,6 +43,20 @@ class ReclaimTest {
         assertThat(tester.namespace.usage()).isEqualTo(new Usage(0, 1, 0, 0));
         // 20 files, 2 subdirectories twice (detached, freed), 1 directory.
         assertThat(entries).isBetween(6, 8);
+    }
+
+    /** They are the room that a full cluster needs. */
+    @Test
+    void theChunksOfADeletedFile_doNotWaitUntilATreeIsFreed() {
+        makeTree();
+        List<Chunk> chunks = List.of(Tester.chunk(1, 7, Tester.STAMP + 1_000));
+        tester.must(new Command.PutChunks(Tester.path("/large"), null, chunks, Attributes.NONE, Condition.NONE));
+        tester.must(deleteAll("/d"), emptyTrash(), Tester.delete("/large"));
+
+        tester.must(new Command.Reclaim(4, 0, false));
+
+        assertThat(tester.held()).isEmpty();
+        assertThat(tester.namespace.usage().files()).isBetween(16L, 19L);
     }
 
     @Test
