@@ -672,6 +672,13 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** Whether an inode is among the {@link #unreportedLosses}. */
+    public boolean hasUnreportedLoss(long inode) {
+        synchronized (calls.monitor) {
+            return losses.of(inode) != null;
+        }
+    }
+
     /** The lease on which the handles hang; 0 while there is none. */
     public long lease() {
         synchronized (calls.monitor) {

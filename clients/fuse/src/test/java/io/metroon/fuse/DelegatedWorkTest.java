@@ -90,6 +90,10 @@ class DelegatedWorkTest {
                     .mapToObj(i -> new Operation.PutContent("/m/d/" + i, "old"))
                     .toList());
         }
+        delegate();
+    }
+
+    private void delegate() {
         here.catchUp();
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
@@ -505,6 +509,42 @@ class DelegatedWorkTest {
         kernel.write(log, 5, " second");
         kernel.close(log);
         assertThat(rest.readString("/m/log")).isEqualTo("first second");
+    }
+
+    /** The kernel would drop them at a refusal. */
+    @Test
+    @Tag("full")
+    void aFullQuota_onlyDelaysMappedPages() throws Exception {
+        Descriptor log = logBesideAFullQuota(here);
+        CompletableFuture<Void> pages;
+        try {
+            assertThatThrownBy(here.operations()::sync).hasMessage("EDQUOT");
+            pages = CompletableFuture.runAsync(() -> kernel.writeBack(log, "pages"));
+            await().during(Duration.ofMillis(500)).until(here.volume::waitsForRoom);
+        } finally {
+            rest.delete("/m/q/greedy");
+        }
+
+        pages.get(1, TimeUnit.MINUTES);
+        assertThat(rest.readString("/m/log")).isEqualTo("pages");
+    }
+
+    @Test
+    @Tag("full")
+    void aLossFromBeforeTheDelegation_failsTheNextSyncOfItsFile() {
+        rest.createDirectory("/m/d");
+        rest.putContent("/m/d/table", "old");
+        here.catchUp();
+        Descriptor writer = kernel.open(ROOT, "d/table", ModelKernel.O_RDWR);
+        kernel.write(writer, 0, "new");
+        here.restart(true, () -> {});
+        assertThatThrownBy(() -> kernel.close(writer)).hasMessage("EIO");
+        delegate();
+
+        Descriptor next = kernel.open(ROOT, "d/table", ModelKernel.O_RDWR);
+
+        assertThatThrownBy(() -> here.operations().files().sync(next.handle())).hasMessage("EIO");
+        assertThat(kernel.read(next)).isEqualTo("old");
     }
 
     @Test

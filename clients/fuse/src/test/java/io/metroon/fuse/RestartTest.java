@@ -917,8 +917,8 @@ class RestartTest {
         here.restart(true, () -> {});
 
         assertThat(rest.leases().list()).noneMatch(lease -> lease.delegation().isPresent());
-        assertThatThrownBy(here::sync).hasMessageContaining("EIO");
         here.restart(false, () -> {});
+        assertThatThrownBy(here::sync).hasMessageContaining("EIO");
         for (String later : List.of("unsynced/done", "synced/done", "done")) {
             assertThatThrownBy(() -> here.kernel.writeFile(ROOT, later, "")).hasMessageContaining("EROFS");
         }

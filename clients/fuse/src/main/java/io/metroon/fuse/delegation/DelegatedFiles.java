@@ -42,7 +42,10 @@ record DelegatedFiles(
         long handle = ordinary.nextHandle();
         grants.note(node, writes);
         reads.confirm(node);
-        if ((flags & FileHandles.O_DSYNC) == 0 && local.open(request.guard(), node, flags, opener(handle, flags))) {
+        // Only an ordinary open reports a loss at its fsync, or ends it by a truncation.
+        if ((flags & FileHandles.O_DSYNC) == 0
+                && !inodes.remote().files.hasUnreportedLoss(node.inode)
+                && local.open(request.guard(), node, flags, opener(handle, flags))) {
             return FileHandles.opened(handle, flags, false);
         }
         Supplier<Opened> open = () -> ordinary.open(request, id, flags, clearsSetId);
@@ -126,6 +129,10 @@ record DelegatedFiles(
             if (appends || Inodes.hasPrivileges(file.stat)) {
                 delegations.beforeWrite(file);
             } else {
+                // Mapped pages have no flags. The kernel would drop them at a refusal, so they wait for room.
+                if (flags != 0) {
+                    delegations.journal.requireClusterRoom();
+                }
                 delegations.beforeBufferedWrite(file);
             }
             ordinary.write(request, handle, offset, from, flags, clearsSetId);

@@ -49,18 +49,15 @@ final class DelegationRecords {
         slots.values().forEach(slot -> state.set(slot, 1, 0));
     }
 
-    /** Takes the delegations of earlier processes, whose leases have been ended. Returns whether one may have lost changes. */
-    boolean recover(LostTrees lostTrees) {
-        boolean lost = false;
+    /** Takes the delegations of earlier processes, whose leases have been ended. */
+    void recover(LostTrees lostTrees) {
         for (int slot : state.slots(Kind.DELEGATION)) {
             ByteBuffer record = state.get(slot).position(Long.BYTES);
             if (record.getLong() != 0) {
                 long inode = record.getLong();
                 lostTrees.add(MetroonPath.ofEncoded(SharedState.text(record)), inode);
-                lost = true;
             }
             state.remove(slot);
         }
-        return lost;
     }
 }

@@ -256,12 +256,12 @@ public final class Delegations {
 
     /** Takes the losses of earlier processes, before the first request. */
     public void recover() {
-        boolean lostNow = records.recover(lostTrees);
+        records.recover(lostTrees);
         if (!lostTrees.isEmpty()) {
             Loss loss = new Loss(
                     "an earlier process of the mount may have lost changes in " + lostTrees.paths(),
                     new OutcomeUnknownException("", "the process has ended"));
-            journal.inherit(loss, lostNow);
+            journal.inherit(loss);
             onLoss.accept(loss);
         }
     }
@@ -500,7 +500,6 @@ public final class Delegations {
 
     /** Precedes a write through an ordinary open whose bytes wait at the {@link WriteGate}. */
     void beforeBufferedWrite(Node file) {
-        journal.requireClusterRoom();
         lostTrees.requireNone();
         Delegation held = of(file);
         if (held != null) {

@@ -391,9 +391,9 @@ final class Journal {
         return lastLoss;
     }
 
-    /** Takes a loss of an earlier process. */
-    synchronized void inherit(Loss loss, boolean unreported) {
+    /** Takes a loss of an earlier process. Whether an fsync has reported it there is not known, so the next one does. */
+    synchronized void inherit(Loss loss) {
         lastLoss = loss;
-        losses += unreported ? 1 : 0;
+        losses++;
     }
 }
