@@ -672,6 +672,13 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** Records that writes were lost before they reached an open file. The first flush of a later open reports that. */
+    public void noteLoss(long inode, MetroonException failure) {
+        synchronized (calls.monitor) {
+            losses.add(inode, failure);
+        }
+    }
+
     /** Whether an inode is among the {@link #unreportedLosses}. */
     public boolean hasUnreportedLoss(long inode) {
         synchronized (calls.monitor) {

@@ -531,6 +531,28 @@ class DelegatedWorkTest {
 
     @Test
     @Tag("full")
+    void mappedPagesThatADelegationRefuses_failTheUnmount() {
+        rest.quotas().set(new Quota.Directory(MetroonPath.of("/m")), Quota.NONE.withBytes(1L << 30));
+        delegated(1);
+        Descriptor mapped = kernel.open(ROOT, "d/mapped", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+        kernel.writeFile(ROOT, "d/f", "answered");
+        rest.createFile("/m/greedy");
+        rest.setAttributes("/m/greedy", Attributes.NONE.size((1L << 30) - "old".length()));
+        try {
+            assertThatThrownBy(here.operations()::sync).hasMessage("EDQUOT");
+            await().until(() ->
+                    here.outcome(() -> kernel.readFile(ROOT, "d/f"), () -> {}).equals("EDQUOT"));
+            assertThatThrownBy(() -> kernel.writeBack(mapped, "pages")).hasMessage("EDQUOT");
+        } finally {
+            rest.delete("/m/greedy");
+        }
+
+        losesChanges = true;
+        assertThatThrownBy(here.volume::awaitStored).hasMessageContaining("/d/mapped");
+    }
+
+    @Test
+    @Tag("full")
     void aLossFromBeforeTheDelegation_failsTheNextSyncOfItsFile() {
         rest.createDirectory("/m/d");
         rest.putContent("/m/d/table", "old");

@@ -116,27 +116,42 @@ record DelegatedFiles(
     @Override
     public void write(Request request, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         LocalOpen open = delegations.files.open(handle);
+        // Mapped pages have no flags.
+        boolean pages = flags == 0;
         boolean appends = (flags & FileHandles.O_APPEND) != 0;
-        if (open != null) {
-            reads.confirm(open.file.node);
-            if ((open.flags & FileHandles.O_APPEND) != 0) {
-                // It bypasses the kernel's pages, and a local change leaves the version of the content as it is.
-                open.file.node.inKernel.doubtPages();
+        try {
+            if (open != null && writeLocally(open, appends ? -1 : offset, from)) {
+                return;
             }
-        }
-        if (open == null || !local.write(open.file, appends ? -1 : offset, from)) {
-            Node file = ordinary.node(handedOver(handle));
-            if (appends || Inodes.hasPrivileges(file.stat)) {
-                delegations.beforeWrite(file);
-            } else {
-                // Mapped pages have no flags. The kernel would drop them at a refusal, so they wait for room.
-                if (flags != 0) {
-                    delegations.journal.requireClusterRoom();
-                }
-                delegations.beforeBufferedWrite(file);
+            awaitTurn(ordinary.node(handedOver(handle)), appends, pages);
+        } catch (ErrnoException refused) {
+            if (pages) {
+                inodes.remote().untold.addPages(open == null ? ordinary.node(handle) : open.file.node);
             }
-            ordinary.write(request, handle, offset, from, flags, clearsSetId);
+            throw refused;
         }
+        ordinary.write(request, handle, offset, from, flags, clearsSetId);
+    }
+
+    private boolean writeLocally(LocalOpen open, long offset, ByteBuffer from) {
+        reads.confirm(open.file.node);
+        if ((open.flags & FileHandles.O_APPEND) != 0) {
+            // It bypasses the kernel's pages, and a local change leaves the version of the content as it is.
+            open.file.node.inKernel.doubtPages();
+        }
+        return local.write(open.file, offset, from);
+    }
+
+    /** Precedes a write through an ordinary open. Mapped pages wait for room, since the kernel drops them at a refusal. */
+    private void awaitTurn(Node file, boolean appends, boolean pages) {
+        if (appends || Inodes.hasPrivileges(file.stat)) {
+            delegations.beforeWrite(file);
+            return;
+        }
+        if (!pages) {
+            delegations.journal.requireClusterRoom();
+        }
+        delegations.beforeBufferedWrite(file);
     }
 
     @Override

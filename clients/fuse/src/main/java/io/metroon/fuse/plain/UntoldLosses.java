@@ -1,5 +1,6 @@
 package io.metroon.fuse.plain;
 
+import io.metroon.client.UnavailableException;
 import io.metroon.files.OpenFiles;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Node;
@@ -33,6 +34,13 @@ public final class UntoldLosses {
             byInode.keySet().stream().findAny().ifPresent(byInode::remove);
         }
         byInode.put(node.inode, node);
+    }
+
+    /** For mapped pages that were refused before they reached an open file. The kernel drops them. */
+    public void addPages(Node node) {
+        files.noteLoss(
+                node.inode, new UnavailableException("mapped pages of inode " + node.inode + " were not stored"));
+        add(node);
     }
 
     void told(Node node) {
