@@ -46,7 +46,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -164,14 +163,24 @@ public record Restore(
                     state,
                     Map.of(node.node(), new NodeDirectory(node.data())),
                     List.of((chunk, bytes) -> disks.write(chunk, ChunkBytes.of(bytes), DiskRoom.Purpose.PACKING)),
-                    () -> IntStream.range(0, 1 << Byte.SIZE)
-                            .mapToLong(part -> disks.list(part).size())
-                            .sum());
+                    () -> chunksAtMost(disks));
         } catch (IOException | LocalClusterException | RuntimeException e) {
             // In a container, the next attempt founds another cluster.
             disks.abandon();
             throw e;
         }
+    }
+
+    /** A folder that can't be listed may have any number. */
+    private static long chunksAtMost(NodeDisks disks) {
+        long count = 0;
+        for (int firstByte = 0; firstByte < 1 << Byte.SIZE; firstByte++) {
+            count += disks.list(firstByte).size();
+            if (!disks.listsAll()) {
+                return Long.MAX_VALUE;
+            }
+        }
+        return count;
     }
 
     /** The state as the new cluster has it. The same on all its machines, which share the time of its founding. */
