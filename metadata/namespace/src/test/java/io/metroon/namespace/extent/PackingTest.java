@@ -13,19 +13,14 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Piece;
 import io.metroon.namespace.store.Table;
-import io.metroon.namespace.store.View;
 import io.metroon.testing.Effort;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
@@ -41,29 +36,14 @@ class PackingTest {
     private static final FilePath FILE = Tester.path("/f");
 
     private final Tester tester = new Tester();
-    private final Map<Chunk, byte[]> store = new HashMap<>();
-    private long names;
-
-    private View view() {
-        return tester.namespace.state().view();
-    }
-
-    private Chunk stored(byte[] bytes) {
-        Chunk chunk = Tester.chunk(++names, bytes.length, tester.stampMillis + 1_000);
-        store.put(chunk, bytes);
-        return chunk;
-    }
-
-    private byte[] load(Chunk chunk) {
-        return Objects.requireNonNull(store.get(chunk), "a chunk in use was deleted");
-    }
+    private final StoredChunks store = new StoredChunks(tester, 1_000);
 
     private void write(long offset, byte[] bytes) {
         tester.must(Tester.write(
                 FILE,
                 offset,
                 bytes.length > PackPlan.INLINE_BYTES_MAX
-                        ? new Command.Data.Chunks(null, List.of(stored(bytes)))
+                        ? new Command.Data.Chunks(null, List.of(store.stored(bytes)))
                         : new Command.Data.Bytes(bytes)));
     }
 
@@ -71,67 +51,6 @@ class PackingTest {
         byte[] bytes = new byte[length];
         random.nextBytes(bytes);
         return bytes;
-    }
-
-    private void requireBytes(String path, byte[] expected) {
-        byte[] all = new byte[(int) tester.stat(path).size()];
-        for (long at = 0; at < all.length; ) {
-            Reply.Extent extent =
-                    ((Reply.Range) tester.ask(new Query.GetRange(Tester.path(path), at, all.length))).extent();
-            for (Piece piece : extent.pieces()) {
-                if (piece instanceof Piece.Slice slice) {
-                    System.arraycopy(
-                            load(slice.chunk()), slice.chunkOffset(), all, (int) piece.start(), piece.length());
-                } else {
-                    System.arraycopy(((Piece.Bytes) piece).bytes(), 0, all, (int) piece.start(), piece.length());
-                }
-            }
-            at = extent.end();
-        }
-        assertThat(Arrays.mismatch(all, expected)).as(path).isEqualTo(-1);
-    }
-
-    /** What a leader would propose now. */
-    private List<Command> plan() throws IOException {
-        List<ContentChange> changes = new ArrayList<>();
-        long revision = tester.namespace.revision();
-        for (Optional<Unpacked> part = Unpacked.after(view(), 0);
-                part.isPresent();
-                part = Unpacked.after(view(), part.get().content())) {
-            long content = part.get().content();
-            PackPlan plan = new PackPlan(view(), content, PackPlan.first(part.get()), true);
-            for (List<ContentChange.Run> runs : plan.chunks()) {
-                changes.add(new ContentChange.Pack(content, revision, runs, stored(plan.bytes(runs, this::load))));
-            }
-            if (!plan.isPostponed() && plan.chunks().isEmpty()) {
-                changes.add(new ContentChange.Packed(List.of(content), revision));
-            }
-        }
-        return changes.stream().<Command>map(Command.Content::new).toList();
-    }
-
-    private void collect() {
-        while (tester.namespace.hasReclaimable(tester.stampMillis, 0)) {
-            tester.must(new Command.Reclaim(1_000, 0, true));
-        }
-        tester.collect();
-        store.keySet().removeIf(tester.namespace::isGarbage);
-    }
-
-    private void settle() throws IOException {
-        for (int round = 0; ; round++) {
-            collect();
-            List<Command> planned = plan();
-            if (planned.isEmpty()) {
-                return;
-            }
-            assertThat(round).isLessThan(20);
-            planned.forEach(tester::must);
-        }
-    }
-
-    private long storedBytes() {
-        return store.keySet().stream().mapToLong(Chunk::length).sum() + tester.bytesIn(Table.PIECE);
     }
 
     static LongStream seeds() {
@@ -167,16 +86,16 @@ class PackingTest {
                                 : Tester.take("/", "" + step));
                 frozen.put(copies ? "/" + step : "/.snapshot/" + step + "/f", expected.clone());
             } else if (planned.isEmpty() && random.nextInt(20) == 0) {
-                collect();
-                planned.addAll(plan());
+                store.collect();
+                planned.addAll(store.plan());
             } else if (!planned.isEmpty() && random.nextInt(8) == 0) {
                 tester.must(planned.remove());
-                requireBytes("/f", expected);
+                store.requireBytes("/f", expected);
             }
         }
         planned.forEach(tester::must);
-        settle();
-        frozen.forEach(this::requireBytes);
+        store.settle();
+        frozen.forEach(store::requireBytes);
         new Tester().load(tester.snapshot());
 
         for (String path : frozen.keySet()) {
@@ -186,14 +105,14 @@ class PackingTest {
                                     FilePath.ROOT, Tester.path(path).parent().name()))
                             : Tester.delete(path));
         }
-        settle();
-        requireBytes("/f", expected);
-        assertThat(storedBytes()).isLessThan(expected.length * 3L / 2);
+        store.settle();
+        store.requireBytes("/f", expected);
+        assertThat(store.storedBytes()).isLessThan(expected.length * 3L / 2);
 
         tester.must(Tester.delete("/f"));
         tester.stampMillis += 2_000;
-        settle();
-        assertThat(storedBytes() + tester.bytesIn(Table.SPACE)).isZero();
+        store.settle();
+        assertThat(store.storedBytes() + tester.bytesIn(Table.SPACE)).isZero();
     }
 
     @Test
@@ -210,7 +129,7 @@ class PackingTest {
         tester.must(new Command.Copy(FILE, false, Tester.path("/copy"), false));
         write(9 * MIB, bytes(random, 10));
 
-        assertThat(plan())
+        assertThat(store.plan())
                 .map(command -> (ContentChange.Pack) ((Command.Content) command).change())
                 .map(pack ->
                         pack.runs().stream().filter(run -> run.chunk() != null).count())
@@ -229,9 +148,9 @@ class PackingTest {
         Reply.Chunked open = (Reply.Chunked) tester.ask(new Query.GetContent(FILE));
         long revision = tester.namespace.revision();
 
-        settle();
+        store.settle();
 
-        assertThat(store).hasSize(2);
+        assertThat(store.chunks()).hasSize(2);
         assertThat(tester.bytesIn(Table.PIECE)).isLessThan(300);
         assertThat(tester.stat("/f")).usingRecursiveComparison().isEqualTo(open.stat());
         assertThat(((Reply.Changes) tester.ask(new Query.GetChanges(FilePath.ROOT, revision))).revisions())
@@ -240,8 +159,8 @@ class PackingTest {
                         .pieces())
                 .hasOnlyElementsOfType(Piece.Slice.class)
                 .isNotEmpty();
-        requireBytes("/f", expected);
-        requireBytes("/.snapshot/s/f", expected);
+        store.requireBytes("/f", expected);
+        store.requireBytes("/.snapshot/s/f", expected);
     }
 
     @Test
@@ -253,9 +172,9 @@ class PackingTest {
                 Tester.truncate(FILE, 1),
                 Tester.truncate(Tester.path("/g"), 2));
 
-        settle();
+        store.settle();
 
-        assertThat(store.keySet()).extracting(Chunk::length).containsExactlyInAnyOrder(1, 2);
+        assertThat(store.chunks()).extracting(Chunk::length).containsExactlyInAnyOrder(1, 2);
     }
 
     @Test
@@ -264,11 +183,11 @@ class PackingTest {
         write(0, new byte[MIB]);
         tester.must(Tester.take("/", "s"), Tester.write(FILE, 1, new Command.Data.Hole(MIB / 2)));
 
-        settle();
-        assertThat(store.keySet()).extracting(Chunk::length).containsExactly(MIB);
+        store.settle();
+        assertThat(store.chunks()).extracting(Chunk::length).containsExactly(MIB);
 
         tester.must(new Command.Snapshot(new SnapshotChange.Delete(FilePath.ROOT, Name.of("s"))));
-        settle();
-        assertThat(store.keySet()).extracting(Chunk::length).containsExactly(MIB / 2);
+        store.settle();
+        assertThat(store.chunks()).extracting(Chunk::length).containsExactly(MIB / 2);
     }
 }

@@ -22,6 +22,7 @@ import io.metroon.namespace.bytes.ByteWriter;
 import io.metroon.namespace.codec.CommandCodec;
 import io.metroon.namespace.delegation.DelegatedException;
 import io.metroon.namespace.extent.DeadChunks;
+import io.metroon.namespace.extent.References;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.Chunk;
@@ -337,7 +338,9 @@ public final class Tester {
         return namespace.spent();
     }
 
+    /** Also recounts the references to contents and chunks. */
     public byte[] snapshot() throws IOException {
+        References.recount(namespace.state().view());
         return snapshot(namespace.state());
     }
 

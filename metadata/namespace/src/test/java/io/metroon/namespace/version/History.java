@@ -23,6 +23,9 @@ import io.metroon.namespace.model.version.VersionLock;
 import io.metroon.namespace.model.version.VersionQuery;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.metroon.namespace.model.version.VersionStep;
+import io.metroon.namespace.store.Table;
+import io.metroon.namespace.store.View;
+import io.metroon.namespace.tree.Inode;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -30,6 +33,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Shorthands for the versions of a {@link Tester}, with the rights of a user. */
 public record History(Tester tester, String user) {
@@ -95,8 +99,14 @@ public record History(Tester tester, String user) {
                 });
     }
 
+    /** The inodes of all old versions. */
+    public static Stream<Inode> oldInodes(View view) {
+        return view.scan(Table.VERSION.tagged(VersionKey.OLD), 1).stream()
+                .map(row -> OldVersion.decode(row).inode());
+    }
+
     /** The time now, after which a second passes. */
-    long moment() {
+    public long moment() {
         tester.stampMillis += 1_000;
         return TimeUnit.MILLISECONDS.toNanos(tester.stampMillis - 1_000);
     }
@@ -146,7 +156,7 @@ public record History(Tester tester, String user) {
                 .toList();
     }
 
-    VersionStep restore(String path, long atNanos) {
+    public VersionStep restore(String path, long atNanos) {
         return all(cursor -> new VersionChange.Restore(path(path), atNanos, VersionChange.NO_ID, cursor));
     }
 
