@@ -872,6 +872,12 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
+    void noteLoss(MetroonException failure) {
+        if (untold == null) {
+            untold = failure;
+        }
+    }
+
     void writeFailed(LeaseKeeper.Held lease, MetroonException failure) {
         OpenHandle held = handle;
         if (options.writes()

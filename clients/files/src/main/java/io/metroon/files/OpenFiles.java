@@ -672,10 +672,13 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    /** Records that writes were lost before they reached an open file. The first flush of a later open reports that. */
+    /** Records that writes were lost outside the buffers. A {@linkplain OpenFile#flush flush} reports that, and further writes are accepted. */
     public void noteLoss(long inode, MetroonException failure) {
         synchronized (calls.monitor) {
-            losses.add(inode, failure);
+            if (losses.of(inode) == null) {
+                losses.add(inode, failure);
+            }
+            opensOf(inode).forEach(open -> open.noteLoss(failure));
         }
     }
 

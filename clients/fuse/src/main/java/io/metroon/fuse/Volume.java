@@ -218,7 +218,10 @@ final class Volume {
 
         GracePeriods periods = new GracePeriods(invalidator::namesDroppedUntil);
         WholeAppends appends = new WholeAppends(inner.files(), WriteCalls::length);
-        KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods);
+        KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods, file -> {
+            plain.remote().untold.addPages(file);
+            invalidator.lostWrites(file);
+        });
         SqliteWal databases = new SqliteWal(pages.files(), cache, plain.remote(), kernel, plain.files());
         EarlyOpens opens = new EarlyOpens(databases, pages, cache, threads);
         // The mounts of one process seldom all have many open files, so one may take more than its share.

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.HeldLock;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -161,6 +162,41 @@ class UnmountTest {
             machine.sync();
 
             assertThatThrownBy(() -> machine.kernel.close(file)).hasMessage("EBUSY");
+        }
+    }
+
+    /** Near a quota, pages pass the buffers. Returns a mapped file of which a page was refused. */
+    private Descriptor losePage(Machine machine) {
+        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes("old".length()));
+        Descriptor mapped = machine.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
+        machine.kernel.read(mapped);
+        assertThatThrownBy(() -> machine.kernel.writeBack(mapped, "page")).hasMessage("EDQUOT");
+        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE);
+        return mapped;
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMappedPageThatIsRefused_failsTheUnmount(boolean delegates) {
+        Machine machine = mount(delegates);
+        machine.kernel.close(losePage(machine));
+
+        assertThatThrownBy(machine::close)
+                .isInstanceOf(LostChangesException.class)
+                .hasMessageContaining("/f");
+    }
+
+    @Test
+    void aMappedPageThatIsRefused_leavesTheKernel_andFailsOneFsync() throws IOException {
+        try (Machine machine = mount(false)) {
+            Descriptor mapped = losePage(machine);
+
+            assertThatThrownBy(() -> machine.operations().files().sync(mapped.handle()))
+                    .hasMessage("EIO");
+            machine.operations().files().sync(mapped.handle());
+            machine.kernel.close(mapped);
+            machine.kernel.close(machine.kernel.open(ROOT, "f", ModelKernel.O_RDWR));
+            assertThat(machine.kernel.keptPages).isFalse();
         }
     }
 

@@ -116,20 +116,12 @@ record DelegatedFiles(
     @Override
     public void write(Request request, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         LocalOpen open = delegations.files.open(handle);
-        // Mapped pages have no flags.
-        boolean pages = flags == 0;
         boolean appends = (flags & FileHandles.O_APPEND) != 0;
-        try {
-            if (open != null && writeLocally(open, appends ? -1 : offset, from)) {
-                return;
-            }
-            awaitTurn(ordinary.node(handedOver(handle)), appends, pages);
-        } catch (ErrnoException refused) {
-            if (pages) {
-                inodes.remote().untold.addPages(open == null ? ordinary.node(handle) : open.file.node);
-            }
-            throw refused;
+        if (open != null && writeLocally(open, appends ? -1 : offset, from)) {
+            return;
         }
+        // Mapped pages have no flags.
+        awaitTurn(ordinary.node(handedOver(handle)), appends, flags == 0);
         ordinary.write(request, handle, offset, from, flags, clearsSetId);
     }
 
@@ -142,7 +134,7 @@ record DelegatedFiles(
         return local.write(open.file, offset, from);
     }
 
-    /** Precedes a write through an ordinary open. Mapped pages wait for room, since the kernel drops them at a refusal. */
+    /** Precedes a write through an ordinary open. Mapped pages wait for room if they can be buffered, since the kernel drops them at a refusal. */
     private void awaitTurn(Node file, boolean appends, boolean pages) {
         if (appends || Inodes.hasPrivileges(file.stat)) {
             delegations.beforeWrite(file);

@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ public final class KernelPages extends Forwarding<Request> {
     private final Cache cache;
     private final ShortReads kernel;
     private final GracePeriods periods;
+    private final Consumer<Node> lostPages;
     private final PagedFiles files;
     private final Files<Request> nextFiles;
     private final Map<Long, Paged> byNode = new ConcurrentHashMap<>();
@@ -58,13 +60,20 @@ public final class KernelPages extends Forwarding<Request> {
 
     private record Open(long node, boolean direct, boolean padded) {}
 
+    /** {@code lostPages} gets each file whose mapped pages were refused: the kernel takes them for clean, and munmap(2) succeeds. */
     public KernelPages(
-            Operations<Request> next, Files<Request> nextFiles, Cache cache, ShortReads kernel, GracePeriods periods) {
+            Operations<Request> next,
+            Files<Request> nextFiles,
+            Cache cache,
+            ShortReads kernel,
+            GracePeriods periods,
+            Consumer<Node> lostPages) {
         super(next);
         this.cache = cache;
         this.nextFiles = nextFiles;
         this.kernel = kernel;
         this.periods = periods;
+        this.lostPages = lostPages;
         files = new PagedFiles(nextFiles);
     }
 
@@ -341,7 +350,15 @@ public final class KernelPages extends Forwarding<Request> {
             long written = offset + from.remaining();
             if (!open.direct || flags == 0) {
                 resized(open.node, end -> Math.max(end, written));
-                super.write(request, handle, offset, from, flags, clearsSetId);
+                try {
+                    super.write(request, handle, offset, from, flags, clearsSetId);
+                } catch (RuntimeException refused) {
+                    // Mapped pages have no flags.
+                    if (flags == 0) {
+                        lostPages.accept(cache.node(open.node));
+                    }
+                    throw refused;
+                }
                 // The kernel reads a page that is partly written without a read-ahead, so a size from long ago must not
                 // fail that read.
                 Node file = cache.node(open.node);

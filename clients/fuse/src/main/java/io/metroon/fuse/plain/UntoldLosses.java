@@ -36,7 +36,7 @@ public final class UntoldLosses {
         byInode.put(node.inode, node);
     }
 
-    /** For mapped pages that were refused before they reached an open file. The kernel drops them. */
+    /** For mapped pages that were refused. An open file records only the loss of what it has buffered. */
     public void addPages(Node node) {
         files.noteLoss(
                 node.inode, new UnavailableException("mapped pages of inode " + node.inode + " were not stored"));
