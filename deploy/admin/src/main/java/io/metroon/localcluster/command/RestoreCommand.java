@@ -259,7 +259,7 @@ public final class RestoreCommand extends LocalCommand {
             if (restored.lacking().chunks() == 0
                     && Files.exists(new NodeDirectory(given.config().data()).keepChunks())) {
                 lines.add(
-                        "The disks for content have chunks of the old cluster. They are kept until you run metroon space take-over");
+                        "The disks for content may have chunks of the old cluster. Those are kept until you run metroon space take-over");
             }
         }
         if (!restored.recipients().isEmpty()) {
