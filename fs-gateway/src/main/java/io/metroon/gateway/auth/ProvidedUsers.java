@@ -5,6 +5,7 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.NamespaceService;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
@@ -18,6 +19,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +31,10 @@ import org.jspecify.annotations.Nullable;
  * @param timeout for each query and change
  */
 record ProvidedUsers(NamespaceService service, boolean adds, Duration timeout) {
+    private static final int ATTEMPTS = 8;
+
+    /** The refusals which say that the user was added, changed or removed since it was read. */
+    private static final Set<ErrorCode> OUTDATED = Set.of(ErrorCode.EEXIST, ErrorCode.ECONDITION, ErrorCode.ENOENT);
 
     /** The caller whom a token names, after the cluster has the groups in it. Fails with 401 for whom it doesn't let in. */
     Future<Caller> admit(Identity identity, String client, Context context) {
@@ -36,11 +42,29 @@ record ProvidedUsers(NamespaceService service, boolean adds, Duration timeout) {
         return user(identity, new ReadMode.Stale(), context)
                 .compose(here -> isCurrent(here, identity)
                         ? Future.succeededFuture()
-                        : user(identity, new ReadMode.Linearizable(), context)
-                                .compose(now -> isCurrent(now, identity)
-                                        ? Future.succeededFuture()
-                                        : put(identity, now, client, context)))
+                        : update(identity, client, context, ATTEMPTS))
                 .map(current -> new Caller(identity.user(), List.of(), 0, 0));
+    }
+
+    /** Decides again if another login or an operator comes between the read and the change. */
+    private Future<Void> update(Identity identity, String client, Context context, int attempts) {
+        return user(identity, new ReadMode.Linearizable(), context).compose(now -> {
+            if (isCurrent(now, identity)) {
+                return Future.succeededFuture();
+            }
+            if (attempts == 0) {
+                throw HttpErrors.unavailable("other requests keep changing user " + identity.user());
+            }
+            return put(identity, now, client, context).compose(answer -> {
+                if (!(answer.reply() instanceof Refusal refusal)) {
+                    return Future.succeededFuture();
+                }
+                if (!OUTDATED.contains(refusal.code())) {
+                    throw HttpErrors.refused(refusal, answer.revision(), List.of());
+                }
+                return update(identity, client, context, attempts - 1);
+            });
+        });
     }
 
     private static void requireLegal(Identity identity) {
@@ -87,21 +111,17 @@ record ProvidedUsers(NamespaceService service, boolean adds, Duration timeout) {
         NoPassword stored = before == null ? null : NoPassword.of(before);
         long since = Math.max(
                 stored == null ? 0 : stored.groupsSeconds(), identity.groups() == null ? 0 : identity.issuedSeconds());
+        long read = before != null && Feature.CONDITIONAL_USERS.isIn(service.featureLevel())
+                ? before.passwordRevision()
+                : 0;
         Command command = new Command.Account(new AccountChange.PutUser(
-                identity.user(), before == null, identity.groups(), new NoPassword(since).stored()));
+                identity.user(), before == null, identity.groups(), new NoPassword(since).stored(), null, read));
         NamespaceService system = service.as(new Caller(Caller.ROOT, List.of()));
         return Future.fromCompletionStage(system.execute(command, null, timeout), context)
                 .onComplete(result -> {
                     if (AuditLog.isOn()) {
                         AuditLog.changed(new AuditLog.Sent(identity.user(), client, "login"), command, result);
                     }
-                })
-                .map(answer -> {
-                    // If the user exists by now, another request has just done the same.
-                    if (answer.reply() instanceof Refusal refusal && refusal.code() != ErrorCode.EEXIST) {
-                        throw HttpErrors.refused(refusal, answer.revision(), List.of());
-                    }
-                    return answer;
                 });
     }
 }

@@ -33,14 +33,26 @@ public sealed interface AccountChange {
      * @param groups absent to keep them, or for none
      * @param password as in {@code User}; absent to keep it. A new user needs one
      * @param actsFor as in {@code User}; absent to keep it
+     * @param passwordRevision unless 0, the user must still have this one, or the change is refused with ECONDITION. Needs
+     *     {@link Feature#CONDITIONAL_USERS}
      */
     record PutUser(
             String name,
             boolean create,
             @Nullable List<String> groups,
             byte @Nullable [] password,
-            @Nullable List<String> actsFor)
+            @Nullable List<String> actsFor,
+            long passwordRevision)
             implements AccountChange {
+        public PutUser(
+                String name,
+                boolean create,
+                @Nullable List<String> groups,
+                byte @Nullable [] password,
+                @Nullable List<String> actsFor) {
+            this(name, create, groups, password, actsFor, 0);
+        }
+
         public PutUser(String name, boolean create, @Nullable List<String> groups, byte @Nullable [] password) {
             this(name, create, groups, password, null);
         }

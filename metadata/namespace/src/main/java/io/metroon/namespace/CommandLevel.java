@@ -117,6 +117,9 @@ final class CommandLevel implements Command.Handler<Integer> {
         if (command.change() instanceof AccountChange.CreateToken token && token.literal()) {
             return Feature.NESTED_TOKENS.level();
         }
+        if (command.change() instanceof AccountChange.PutUser put && put.passwordRevision() != 0) {
+            return Feature.CONDITIONAL_USERS.level();
+        }
         boolean newer = (command.change() instanceof AccountChange.PutUser put && put.actsFor() != null)
                 || (command.change() instanceof AccountChange.CreateToken create && create.job());
         return (newer ? Feature.PROXY_USERS : Feature.USERS).level();

@@ -152,7 +152,9 @@ public enum Feature {
     /** A small rollback restores nothing in a directory that it replaces with a copy. */
     COPIES_IN_ROLLBACKS(14),
     /** Housekeeping frees chunks also while deleted trees and snapshots are left to free. */
-    CHUNKS_BESIDE_TREES(14);
+    CHUNKS_BESIDE_TREES(14),
+    /** A change of a user can require that the password was not set since it was read. */
+    CONDITIONAL_USERS(14);
 
     private final int level;
 

@@ -5,7 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
+import io.metroon.gateway.auth.NoPassword;
 import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.namespace.AccountChange;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.model.Caller;
 import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -30,6 +34,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Users who log in with tokens of an identity provider. */
 @ExtendWith(VertxExtension.class)
@@ -176,6 +182,35 @@ class SingleSignOnTest {
         add("ada", "\"known to nobody\"");
 
         assertThat(send("ada", 0, "staff").problem()).isEqualTo("401 EAUTH");
+    }
+
+    private void beforeTheNextChange(AccountChange change) {
+        metroon.service.precede(new Command.As(new Caller(Caller.ROOT, List.of()), new Command.Account(change)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aPasswordThatIsSetDuringALogin_stays_andKeepsTheTokenOut(boolean first) throws Exception {
+        metroon.close();
+        metroon = gateway(true);
+        addRoot();
+        if (!first) {
+            add("ada", "null");
+        }
+        beforeTheNextChange(new AccountChange.PutUser("ada", first, null, "hash".getBytes(StandardCharsets.UTF_8)));
+
+        assertThat(send("ada", 0, "staff").problem()).isEqualTo("401 EAUTH");
+        assertThat(send("ada", 0, "staff").problem()).isEqualTo("401 EAUTH");
+    }
+
+    @Test
+    void ofTwoLoginsAtOnce_theNewerTokenSetsTheGroups() throws Exception {
+        addRoot();
+        add("ada", "null");
+        byte[] now = new NoPassword(System.currentTimeMillis() / 1_000).stored();
+        beforeTheNextChange(new AccountChange.PutUser("ada", false, List.of("guests"), now));
+
+        assertThat(groups("ada", 60, "wheel")).isEqualTo("[\"guests\"]");
     }
 
     private HttpResponse<Stream<String>> watch(String target, JsonObject claims) throws Exception {

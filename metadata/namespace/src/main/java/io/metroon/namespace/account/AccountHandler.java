@@ -172,6 +172,9 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         if (!put.create() && before == null) {
             throw new RefusedException(ErrorCode.ENOENT, "there is no user " + put.name());
         }
+        if (put.passwordRevision() != 0 && (before == null || before.passwordRevision() != put.passwordRevision())) {
+            throw new RefusedException(ErrorCode.ECONDITION, "user " + put.name() + " has changed");
+        }
         if (put.create() && index.users() >= USERS_MAX) {
             throw new RefusedException(ErrorCode.E2BIG, "there are " + USERS_MAX + " users, which is the limit");
         }

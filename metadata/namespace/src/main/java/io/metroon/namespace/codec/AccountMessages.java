@@ -34,7 +34,8 @@ final class AccountMessages {
                 message.getCreate(),
                 message.hasGroups() ? message.getGroups().getNamesList() : null,
                 message.hasPassword() ? message.getPassword().toByteArray() : null,
-                message.hasActsFor() ? message.getActsFor().getNamesList() : null);
+                message.hasActsFor() ? message.getActsFor().getNamesList() : null,
+                message.getPasswordRevision());
     }
 
     private static AccountChange createToken(CreateTokenMessage message) {
@@ -54,8 +55,10 @@ final class AccountMessages {
 
         @Override
         public AccountMessage.Builder handle(AccountChange.PutUser put) {
-            PutUserMessage.Builder user =
-                    PutUserMessage.newBuilder().setName(put.name()).setCreate(put.create());
+            PutUserMessage.Builder user = PutUserMessage.newBuilder()
+                    .setName(put.name())
+                    .setCreate(put.create())
+                    .setPasswordRevision(put.passwordRevision());
             if (put.groups() != null) {
                 user.setGroups(GroupsMessage.newBuilder().addAllNames(put.groups()));
             }
