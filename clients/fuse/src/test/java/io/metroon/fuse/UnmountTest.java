@@ -165,7 +165,7 @@ class UnmountTest {
         }
     }
 
-    /** Near a quota, pages pass the buffers. Returns a mapped file of which a page was refused. */
+    /** Near a quota, pages are written without a buffer. Returns a mapped file of which a page was refused. */
     private Descriptor losePage(Machine machine) {
         rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes("old".length()));
         Descriptor mapped = machine.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
@@ -181,6 +181,25 @@ class UnmountTest {
         Machine machine = mount(delegates);
         machine.kernel.close(losePage(machine));
 
+        assertThatThrownBy(machine::close)
+                .isInstanceOf(LostChangesException.class)
+                .hasMessageContaining("/f");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aMappedPageOfAWriterThatARestartHasBroken_failsTheUnmount(boolean crashes) {
+        Machine machine = mount(false);
+        Descriptor mapped = machine.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
+        machine.restart(
+                crashes,
+                () -> rest.leases().list().forEach(lease -> rest.leases().evict(lease.id())));
+
+        assertThatThrownBy(() -> machine.kernel.writeBack(mapped, "page")).hasMessage("EIO");
+        machine.operations().files().release(mapped.handle());
+
+        machine.kernel.stat(ROOT, "f");
+        machine.kernel.mkdir(ROOT, "beside");
         assertThatThrownBy(machine::close)
                 .isInstanceOf(LostChangesException.class)
                 .hasMessageContaining("/f");

@@ -38,9 +38,13 @@ public final class UntoldLosses {
 
     /** For mapped pages that were refused. An open file records only the loss of what it has buffered. */
     public void addPages(Node node) {
-        files.noteLoss(
-                node.inode, new UnavailableException("mapped pages of inode " + node.inode + " were not stored"));
+        failNextSync(node.inode);
         add(node);
+    }
+
+    /** The part of {@link #addPages} that needs no node. */
+    public void failNextSync(long inode) {
+        files.noteLoss(inode, new UnavailableException("mapped pages of inode " + inode + " were not stored"));
     }
 
     void told(Node node) {

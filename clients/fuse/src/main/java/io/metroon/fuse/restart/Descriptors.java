@@ -364,6 +364,22 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         return one;
     }
 
+    /** The same as {@link #intact}, for mapped pages, which a refusal loses. The cache may not know the file of a broken descriptor. */
+    private Descriptor takingPages(long handle) {
+        try {
+            return intact(handle);
+        } catch (ErrnoException refused) {
+            Descriptor one = open.get(handle);
+            if (one != null && !nodes.isGone(one.node)) {
+                nodes.remote().untold.failNextSync(NodeTable.inodeOf(one.node).orElseThrow());
+                losses.update();
+                damage.handOver(one.node);
+                Optional.ofNullable(nodes.cache().nodeIfKnown(one.node)).ifPresent(file -> file.inKernel.doubtPages());
+            }
+            throw refused;
+        }
+    }
+
     /** The same as {@link #intact}, for one that changes them. */
     private Descriptor writable(long handle) {
         Descriptor one = known(handle);
@@ -463,7 +479,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         // Mapped pages have no flags. The kernel would drop them at a refusal, and no program would hear of it.
         boolean pages = flags == 0;
-        Descriptor one = pages ? intact(handle) : writable(handle);
+        Descriptor one = pages ? takingPages(handle) : writable(handle);
         one.beginWrite(pages);
         try {
             super.write(caller, handle, offset, from, flags, clearsSetId);
