@@ -264,7 +264,10 @@ class BootstrapTest {
         start(1, 2, 3);
         awaitHealth("UP", 1, 2, 3);
         assertThat(root.resolve("data-3/keep-chunks")).doesNotExist();
+        stop(2);
         Files.createFile(root.resolve("data-2/keep-chunks"));
+        start(2);
+        awaitHealth("UP", 2);
 
         stop(3);
         wipe(3);
