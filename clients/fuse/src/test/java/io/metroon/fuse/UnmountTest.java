@@ -166,12 +166,14 @@ class UnmountTest {
     }
 
     /** Near a quota, pages are written without a buffer. Returns a mapped file of which a page was refused. */
+    @SuppressWarnings("try") // the lock works by being held
     private Descriptor losePage(Machine machine) {
         rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes("old".length()));
         Descriptor mapped = machine.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
         machine.kernel.read(mapped);
-        assertThatThrownBy(() -> machine.kernel.writeBack(mapped, "page")).hasMessage("EDQUOT");
-        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE);
+        try (HeldLock foreign = rest.lock("/f")) {
+            assertThatThrownBy(() -> machine.kernel.writeBack(mapped, "new")).hasMessage("EBUSY");
+        }
         return mapped;
     }
 
