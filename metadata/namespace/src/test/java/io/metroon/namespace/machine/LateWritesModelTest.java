@@ -87,12 +87,13 @@ class LateWritesModelTest {
 
         Reply reply = tester.run(write(new Anchor.Handle(handle.lease(), handle.id(), seen)));
 
+        boolean restored = model.stopped.contains(handle);
         boolean stale = reply instanceof Refusal refusal && refusal.code() == ErrorCode.ESTALE;
         assertThat(stale)
                 .as("seen %d, lapsed %d, %s: %s", seen, lapsed, file, reply)
-                .isEqualTo(late && file.foreign > (lapsesSince > 1 ? seen : Math.max(seen, lapsed)));
+                .isEqualTo(restored || (late && file.foreign > (lapsesSince > 1 ? seen : Math.max(seen, lapsed))));
         if (stale) {
-            refused++;
+            refused += restored ? 0 : 1;
         } else {
             landedLate += late && !(reply instanceof Refusal) ? 1 : 0;
             follow(write(handle), reply);

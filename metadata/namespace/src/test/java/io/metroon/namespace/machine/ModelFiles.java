@@ -62,6 +62,11 @@ public final class ModelFiles {
     final List<Trashed> trash = new ArrayList<>();
     final Map<Anchor.Handle, Node> handles = new LinkedHashMap<>();
     private final Set<Anchor.Handle> sole = new HashSet<>();
+
+    /** The sole writers whose content a restore has replaced. They change nothing more. */
+    final Set<Anchor.Handle> stopped = new HashSet<>();
+
+    private final Map<Anchor.Handle, Long> soleVersions = new HashMap<>();
     private final Map<Holder, Wait> waits = new HashMap<>();
 
     /** When each was renewed. */
@@ -146,7 +151,23 @@ public final class ModelFiles {
             boolean large = reply instanceof Reply.Snapshots restore && restore.restoring() != null;
             successes.merge(kind.getClass().getSimpleName() + (large ? " (large)" : ""), 1, Integer::sum);
         }
+        followSoleWriters(command instanceof Command.Snapshot);
         compare();
+    }
+
+    /** The model doesn't predict which contents a restore replaces: they may have the same bytes. */
+    private void followSoleWriters(boolean restores) {
+        soleVersions.keySet().retainAll(sole);
+        stopped.retainAll(sole);
+        for (Anchor.Handle handle : sole) {
+            long version = ((Reply.Stated) tester.ask(new Query.GetStat(FilePath.ROOT.with(handle), false, false)))
+                    .stat()
+                    .contentVersion();
+            Long before = soleVersions.put(handle, version);
+            if (restores && before != null && before != version) {
+                stopped.add(handle);
+            }
+        }
     }
 
     /** What a command does; null if it must be refused. */
@@ -185,7 +206,7 @@ public final class ModelFiles {
 
     private @Nullable Node find(FilePath path) {
         if (path.anchor() instanceof Anchor.Handle handle) {
-            return handles.get(handle);
+            return stopped.contains(handle) ? null : handles.get(handle);
         }
         String text = path.toString();
         Node node = root.all("/").get(text);
