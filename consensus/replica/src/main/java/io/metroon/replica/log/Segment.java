@@ -10,6 +10,9 @@ import java.util.List;
 /**
  * The segment that is being written: records from the start, identifiers from the end. Both are buffered, and {@link #flush} writes
  * each in one write.
+ *
+ * <p>The first write into a block covers all of it, with the zeros that the rest has anyway. A segment was filled long before its use, and
+ * may have left the page cache. For a part of a block, the kernel would then read from the disk while a vote waits.
  */
 final class Segment {
     private static final byte[] TRAILER = {-1, -1, -1, -1, -1, -1, -1, -1};
@@ -87,9 +90,7 @@ final class Segment {
     void addHead(RecordHeader header, byte[] config) {
         put(header, config, 0);
         identify(header, 0);
-        int first = firstRecord(config.length, settings.blockBytes());
-        reserve(first - records.position());
-        records.put(new byte[first - records.position()]);
+        addZeros(firstRecord(config.length, settings.blockBytes()) - records.position());
     }
 
     /** Adds a record and returns its offset. */
@@ -130,23 +131,45 @@ final class Segment {
 
     /** Writes what was added; it is durable after a sync. */
     void flush() throws IOException {
+        int lowestIdentifier = Identifier.place(size, ordinals - 1);
         if (!identifiers.isEmpty()) {
-            file.write(Identifier.place(size, ordinals - 1), pendingIdentifiers());
-            identifiers.clear();
+            flushIdentifiers(lowestIdentifier);
         }
-        int length = records.position();
+        flushRecords(lowestIdentifier);
+    }
+
+    private void flushIdentifiers(int lowest) throws IOException {
+        int end = lowest + identifiers.size() * Identifier.BYTES;
+        int start = blockStart(lowest) < blockStart(end) ? Math.max(blockStart(lowest), position()) : lowest;
+        ByteBuffer bytes = ByteBuffer.allocate(end - start);
+        for (int i = 0; i < identifiers.size(); i++) {
+            identifiers.get(i).put(bytes, bytes.capacity() - (i + 1) * Identifier.BYTES, number);
+        }
+        file.write(start, bytes);
+        identifiers.clear();
+    }
+
+    private void flushRecords(int lowestIdentifier) throws IOException {
+        int end = position();
+        if (blockEnd(end) > blockEnd(flushed)) {
+            addZeros(Math.min(blockEnd(end), lowestIdentifier) - end);
+        }
         file.write(flushed, records.flip());
-        flushed += length;
+        flushed = end;
         records = records.capacity() > BUFFER_MAX ? ByteBuffer.allocate(BUFFER_MAX) : records.clear();
     }
 
-    private ByteBuffer pendingIdentifiers() {
-        int count = identifiers.size();
-        ByteBuffer bytes = ByteBuffer.allocate(count * Identifier.BYTES);
-        for (int i = 0; i < count; i++) {
-            identifiers.get(i).put(bytes, (count - 1 - i) * Identifier.BYTES, number);
-        }
-        return bytes;
+    private int blockStart(int offset) {
+        return offset - offset % settings.blockBytes();
+    }
+
+    private int blockEnd(int offset) {
+        return blockStart(offset + settings.blockBytes() - 1);
+    }
+
+    private void addZeros(int count) {
+        reserve(count);
+        records.put(new byte[count]);
     }
 
     private int position() {
