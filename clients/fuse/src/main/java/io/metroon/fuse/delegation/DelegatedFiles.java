@@ -120,8 +120,7 @@ record DelegatedFiles(
         if (open != null && writeLocally(open, appends ? -1 : offset, from)) {
             return;
         }
-        // Mapped pages have no flags.
-        awaitTurn(ordinary.node(handedOver(handle)), appends, flags == 0);
+        awaitTurn(ordinary.node(handedOver(handle)), appends, flags == MAPPED_PAGES);
         ordinary.write(request, handle, offset, from, flags, clearsSetId);
     }
 

@@ -348,13 +348,12 @@ public final class KernelPages extends Forwarding<Request> {
         public void write(Request request, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
             long written = offset + from.remaining();
-            if (!open.direct || flags == 0) {
+            if (!open.direct || flags == MAPPED_PAGES) {
                 resized(open.node, end -> Math.max(end, written));
                 try {
                     super.write(request, handle, offset, from, flags, clearsSetId);
                 } catch (RuntimeException refused) {
-                    // Mapped pages have no flags.
-                    if (flags == 0) {
+                    if (flags == MAPPED_PAGES) {
                         lostPages.accept(cache.node(open.node));
                     }
                     throw refused;

@@ -40,7 +40,7 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
     @Override
     public void write(Request request, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         requireNoLoss(handle);
-        Begun record = flags == 0 ? null : begun.remove(handle);
+        Begun record = flags == MAPPED_PAGES ? null : begun.remove(handle);
         if (record != null
                 && !(record.request.caller().equals(request.caller())
                         && from.remaining() <= record.bytes.remaining())) {

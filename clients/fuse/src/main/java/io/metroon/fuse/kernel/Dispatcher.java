@@ -235,7 +235,7 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
     private void write(Caller caller, ByteBuffer in) {
         int length = in.getInt(BODY + 16);
         int how = in.getInt(BODY + 20);
-        int flags = (how & WRITE_CACHE) == 0 ? in.getInt(BODY + 32) : 0;
+        int flags = (how & WRITE_CACHE) == 0 ? in.getInt(BODY + 32) : Operations.Files.MAPPED_PAGES;
         ByteBuffer data = in.slice(BODY + 40, length);
         operations.files().write(caller, in.getLong(), in.getLong(), data, flags, (how & WRITE_KILL_SUIDGID) != 0);
         Replies.begin(in).putInt(length).putInt(0);

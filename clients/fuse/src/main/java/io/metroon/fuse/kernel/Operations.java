@@ -183,6 +183,9 @@ public interface Operations<C> {
 
     /** Open files. */
     interface Files<C> {
+        /** The flags of a write that the kernel sends for a shared mapping. Those of a program's write have an access mode. */
+        int MAPPED_PAGES = 0;
+
         /** The flags are those of open(2). */
         Opened open(C caller, long node, int flags, boolean clearsSetId);
 
@@ -197,7 +200,7 @@ public interface Operations<C> {
         /**
          * Writes all bytes. The buffer is valid during the call.
          *
-         * @param flags of the open file; 0 for mapped pages
+         * @param flags of the open file, or {@link #MAPPED_PAGES}
          */
         void write(C caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId);
 

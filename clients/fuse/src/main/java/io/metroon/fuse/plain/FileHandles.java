@@ -366,7 +366,7 @@ public final class FileHandles implements Operations.Files<Request> {
             write(handle, offset, from, flags);
         } catch (ErrnoException failed) {
             // No program waits for mapped pages.
-            if (flags != 0) {
+            if (flags != MAPPED_PAGES) {
                 noteTold(handle);
             }
             throw failed;
@@ -384,8 +384,8 @@ public final class FileHandles implements Operations.Files<Request> {
         if ((flags & O_APPEND) == 0) {
             change(handle, file -> {
                 file.write(offset, from);
-                if (flags == 0) {
-                    // Mapped pages: munmap(2) waits for this reply, and sends nothing else.
+                if (flags == MAPPED_PAGES) {
+                    // munmap(2) waits for this reply, and sends nothing else.
                     file.drain();
                 }
             });

@@ -477,8 +477,8 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
 
     @Override
     public void write(Caller caller, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
-        // Mapped pages have no flags. The kernel would drop them at a refusal, and no program would hear of it.
-        boolean pages = flags == 0;
+        // The kernel would drop mapped pages at a refusal, and no program would hear of it.
+        boolean pages = flags == MAPPED_PAGES;
         Descriptor one = pages ? takingPages(handle) : writable(handle);
         one.beginWrite(pages);
         try {
