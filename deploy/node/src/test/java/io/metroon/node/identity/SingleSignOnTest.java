@@ -9,6 +9,7 @@ import io.metroon.gateway.auth.NoPassword;
 import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.model.Caller;
 import io.metroon.node.config.IdentitySettings;
 import io.vertx.core.Vertx;
@@ -60,6 +61,10 @@ class SingleSignOnTest {
     }
 
     private RunningGateway gateway(boolean addUsers) {
+        return gateway(addUsers, FeatureLevel.NEWEST);
+    }
+
+    private RunningGateway gateway(boolean addUsers, int level) {
         IdentitySettings settings =
                 new IdentitySettings(provider.issuer(), "metroon", null, null, null, "groups", addUsers, null, null);
         GatewayConfig usual = GatewayConfig.loopback("0.1.0-test", 0);
@@ -67,7 +72,10 @@ class SingleSignOnTest {
                 null, false, Set.of(), new OpenIdProvider(vertx, settings, System::nanoTime), tls -> Optional.empty());
         RunningGateway gateway = new RunningGateway(
                 vertx, new GatewayConfig(usual.version(), usual.host(), 0, 1, usual.bounds(), usual.origins(), access));
-        gateway.service.raiseLevel();
+        gateway.service
+                .execute(new Command.RaiseLevel(level), null, Duration.ofSeconds(5))
+                .toCompletableFuture()
+                .join();
         return gateway;
     }
 
@@ -201,6 +209,20 @@ class SingleSignOnTest {
 
         assertThat(send("ada", 0, "staff").problem()).isEqualTo("401 EAUTH");
         assertThat(send("ada", 0, "staff").problem()).isEqualTo("401 EAUTH");
+    }
+
+    /** Nodes of that level can't execute a change with a condition. */
+    @Test
+    void inAClusterThatIsHeldAtLevel13_loginsAddUsers_andChangeTheirGroups() throws Exception {
+        metroon.close();
+        metroon = gateway(true, FeatureLevel.THIRTEENTH);
+        addRoot();
+
+        assertThat(groups("ada", 60, "staff")).isEqualTo("[\"staff\"]");
+        assertThat(groups("ada", 0, "guests")).isEqualTo("[\"guests\"]");
+        beforeTheNextChange(new AccountChange.PutUser("bob", true, null, "hash".getBytes(StandardCharsets.UTF_8)));
+        assertThat(send("bob", 0, "staff").problem()).isEqualTo("401 EAUTH");
+        assertThat(metroon.service.featureLevel()).isEqualTo(FeatureLevel.THIRTEENTH);
     }
 
     @Test
