@@ -10,8 +10,10 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.RevisionedReply;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.ContentChange;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.UploadId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -204,7 +206,15 @@ final class Uploads {
             return own != null
                     && theirs != null
                     && theirs.offset() < own.offset()
-                    && other.write.path().equals(write.path());
+                    && isSameFile(other.write.path(), write.path());
+        }
+
+        /** The parts of an open file differ in the revision that their client had seen, and after a move in their names. */
+        private static boolean isSameFile(FilePath one, FilePath other) {
+            if (one.anchor() instanceof Anchor.Handle own && other.anchor() instanceof Anchor.Handle theirs) {
+                return own.lease() == theirs.lease() && own.id() == theirs.id();
+            }
+            return one.equals(other);
         }
 
         /** Completes when the next of these parts ends, unless this method is called again before. */
