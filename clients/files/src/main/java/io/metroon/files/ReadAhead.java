@@ -27,6 +27,7 @@ final class ReadAhead {
         if (Math.abs(offset - next) <= slack) {
             sequence += length;
             next = Math.max(next, offset + length);
+            identity.passed = next - (long) READS_OUT_OF_ORDER * length;
         } else {
             restart();
             next = offset + length;

@@ -37,8 +37,11 @@ final class ReadCache {
     private long reserved;
     private long used;
 
-    /** The identity of a series of adjacent reads. */
-    static final class Sequence {}
+    /** A series of reads that are adjacent, or nearly so. */
+    static final class Sequence {
+        /** Blocks that end before this offset may be evicted. One of which some bytes were skipped doesn't leave by being read. */
+        long passed;
+    }
 
     /** Room for an answer that is no block. */
     final class Reservation implements AutoCloseable {
@@ -148,13 +151,17 @@ final class ReadCache {
         for (Block block : byAge) {
             if (after <= limit) {
                 break;
-            } else if (block.fetched.isDone() && !sequences.containsKey(block.sequence)) {
+            } else if (block.fetched.isDone() && !isAboutToBeRead(block)) {
                 evicted.add(block);
                 after -= block.length + BLOCK_OVERHEAD;
             }
         }
         evicted.forEach(this::remove);
         return after <= limit;
+    }
+
+    private boolean isAboutToBeRead(Block block) {
+        return block.sequence != null && block.end() > block.sequence.passed && sequences.containsKey(block.sequence);
     }
 
     /** Takes a block out, if it is in. Its future completes under the monitor. */

@@ -164,6 +164,22 @@ class OpenFilesTest {
         assertThat(relay.replyBytes.get()).isLessThan(11L * readers * size / 10);
     }
 
+    /** The blocks that it has passed are never read to their end. Without read-ahead, only two thirds of the file would be fetched. */
+    @Test
+    @Tag("full")
+    void aReaderThatSkipsALittle_keepsReadingAhead_farBeyondTheSizeOfTheCache() {
+        int size = 12 * MIB;
+        direct.putContent(A, new byte[size]);
+        OpenFile open = files.open(A, OpenOptions.READ);
+        ByteBuffer into = ByteBuffer.allocate(64 << 10);
+
+        for (int offset = 0; offset < size; offset += offset < MIB / 2 ? 64 << 10 : 96 << 10) {
+            assertThat(open.read(offset, into.clear())).isPositive();
+        }
+
+        assertThat(relay.replyBytes.get()).isBetween(95L * size / 100, 110L * size / 100);
+    }
+
     @Test
     void theArrayOfABlock_servesAnotherReply_onlyWhenNeitherCacheNorReaderHasIt() {
         int length = 70_000;
