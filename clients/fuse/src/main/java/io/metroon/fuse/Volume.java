@@ -239,7 +239,7 @@ final class Volume {
         Restartable outer = new Restartable(
                 state,
                 lanes,
-                new InheritedNodes(cache, plain.remote(), exports, kernel),
+                new InheritedNodes(cache, plain.remote(), exports, kernel, invalidator),
                 plain,
                 new Descriptors.Guards(paths, pages, appends, databases));
         var unused = threads.scheduleWithFixedDelay(outer::tick, 1, 1, TimeUnit.SECONDS);

@@ -529,9 +529,8 @@ class DelegatedWorkTest {
         assertThat(rest.readString("/m/log")).isEqualTo("pages");
     }
 
-    @Test
-    @Tag("full")
-    void mappedPagesThatADelegationRefuses_failTheUnmount() {
+    /** Returns the mapped file. */
+    private Descriptor losePagesUnderADelegation() {
         rest.quotas().set(new Quota.Directory(MetroonPath.of("/m")), Quota.NONE.withBytes(1L << 30));
         delegated(1);
         Descriptor mapped = kernel.open(ROOT, "d/mapped", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
@@ -546,9 +545,29 @@ class DelegatedWorkTest {
         } finally {
             rest.delete("/m/greedy");
         }
+        return mapped;
+    }
+
+    @Test
+    @Tag("full")
+    void mappedPagesThatADelegationRefuses_failTheUnmount() {
+        losePagesUnderADelegation();
 
         losesChanges = true;
         assertThatThrownBy(here.volume::awaitStored).hasMessageContaining("/d/mapped");
+    }
+
+    @Test
+    @Tag("full")
+    void mappedPagesThatADelegationRefuses_failOneSync_whichEndsTheLoss() throws IOException {
+        Descriptor mapped = losePagesUnderADelegation();
+        await().until(() -> !here.volume.waitsForRoom());
+
+        assertThatThrownBy(() -> here.operations().files().sync(mapped.handle()))
+                .hasMessage("EIO");
+
+        here.operations().files().sync(mapped.handle());
+        here.volume.awaitStored();
     }
 
     @Test

@@ -188,6 +188,36 @@ class UnmountTest {
                 .hasMessageContaining("/f");
     }
 
+    @Test
+    void aMappedPageThatIsRefused_failsTheUnmount_alsoIfItsFileStaysMappedOverARemount() {
+        Machine machine = mount(false);
+        Descriptor mapped = losePage(machine);
+        machine.restart(false, () -> {});
+        machine.kernel.close(mapped);
+
+        assertThatThrownBy(machine::close)
+                .isInstanceOf(LostChangesException.class)
+                .hasMessageContaining("/f");
+    }
+
+    @Test
+    void aMappedPageOfAWriterThatARestartHasBroken_leavesTheKernel() throws IOException {
+        try (Machine machine = mount(false)) {
+            Descriptor mapped = machine.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
+            machine.restart(
+                    false,
+                    () -> rest.leases().list().forEach(lease -> rest.leases().evict(lease.id())));
+            Descriptor reader = machine.kernel.open(ROOT, "f", ModelKernel.O_RDONLY);
+            await().until(() -> machine.kernel.droppedPages.remove(reader.node()));
+
+            assertThatThrownBy(() -> machine.kernel.writeBack(mapped, "page")).hasMessage("EIO");
+
+            await().until(() -> machine.kernel.droppedPages.contains(reader.node()));
+            machine.operations().files().release(mapped.handle());
+            assertThatThrownBy(machine::sync).hasMessage("EIO");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aMappedPageOfAWriterThatARestartHasBroken_failsTheUnmount(boolean crashes) {

@@ -59,7 +59,7 @@ public final class UntoldLosses {
     }
 
     /** The files whose loss no writer is left to report. */
-    public List<Node> withoutWriter() {
+    private List<Node> withoutWriter() {
         return nodes().stream().filter(node -> node.writers == 0).toList();
     }
 
@@ -79,8 +79,8 @@ public final class UntoldLosses {
         }
     }
 
-    /** The library knows of fsyncs and truncations. */
-    private List<Node> nodes() {
+    /** The files with such a loss. The library knows of fsyncs and truncations. */
+    public List<Node> nodes() {
         List<Node> all = List.copyOf(byInode.values());
         Set<Long> unreported = all.isEmpty() ? Set.of() : files.unreportedLosses();
         return all.stream()

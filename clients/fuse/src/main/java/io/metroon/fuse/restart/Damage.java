@@ -62,7 +62,7 @@ final class Damage {
         }
     }
 
-    /** For a file that has lost writes in this process, and has no writer left to report that. */
+    /** For a file that has lost writes in this process, and has no broken writer left to report that. */
     void handOver(long node) {
         change(node, HANDED_OVER, 0);
     }

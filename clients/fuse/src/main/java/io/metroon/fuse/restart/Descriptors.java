@@ -131,7 +131,14 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 one.fail();
             }
         }
-        nodes.remote().untold.withoutWriter().forEach(node -> damage.handOver(node.id));
+        // A sound writer reports no loss of mapped pages when it is closed.
+        Set<Long> reporting = open.values().stream()
+                .filter(one -> one.isWriter() && one.has(Descriptor.BROKEN))
+                .map(one -> one.node)
+                .collect(Collectors.toSet());
+        nodes.remote().untold.nodes().stream()
+                .filter(node -> node.writers == 0 || !reporting.contains(node.id))
+                .forEach(node -> damage.handOver(node.id));
         return new Saved(handover, handles.lockOwners(), guards.databases.claims());
     }
 
@@ -374,7 +381,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 nodes.remote().untold.failNextSync(NodeTable.inodeOf(one.node).orElseThrow());
                 losses.update();
                 damage.handOver(one.node);
-                Optional.ofNullable(nodes.cache().nodeIfKnown(one.node)).ifPresent(file -> file.inKernel.doubtPages());
+                Optional.ofNullable(nodes.cache().nodeIfKnown(one.node)).ifPresent(nodes.invalidator()::lostWrites);
             }
             throw refused;
         }

@@ -2,6 +2,7 @@ package io.metroon.fuse.restart;
 
 import io.metroon.client.Octets;
 import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Invalidator;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.NodeRecords.Inherited;
 import io.metroon.fuse.cache.NodeRecords.Name;
@@ -17,7 +18,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /** Brings the nodes of earlier processes back into the cache, and makes the kernel drop what it has cached of them. */
-public record InheritedNodes(Cache cache, Remote remote, Exports exports, KernelCache kernel) {
+public record InheritedNodes(Cache cache, Remote remote, Exports exports, KernelCache kernel, Invalidator invalidator) {
     private static final int PRUNED_AT_ONCE = 1_024;
 
     /**
