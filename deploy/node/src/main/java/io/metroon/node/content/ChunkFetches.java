@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,14 +27,24 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A fetch first asks the member that last sent a chunk, but a voter asks learners last: they may be far away.
  * It asks the next one when that one has no intact copy, or has answered no request
- * at all for a while. So a member that hangs costs that time once, and a slow link doesn't carry each chunk twice. Thread-safe.
+ * at all for a while. So a member that hangs costs that time once, and a slow link doesn't carry each chunk twice.
+ *
+ * <p>A chunk that this node can't store can still be read. A download asks for it once for each window, so the last few stay on the heap for a
+ * moment. Thread-safe.
  */
 final class ChunkFetches {
+    private static final int UNSTORED_MAX = 4;
+    private static final long UNSTORED_MILLIS = 2_000;
+
     private final Vertx vertx;
     private final BiFunction<Peer, Chunk, Future<byte[]>> get;
     private final HeapBudget budget;
     private final Mode mode;
     private final Map<Chunk, Future<byte[]>> underWay = new ConcurrentHashMap<>();
+    private final int unstoredMax;
+    /** The oldest first. It is its own lock. */
+    private final Map<Chunk, byte[]> unstored = new LinkedHashMap<>();
+
     private final Map<Peer, Source> sources = new ConcurrentHashMap<>();
     private volatile @Nullable Peer lastSender;
 
@@ -79,15 +90,22 @@ final class ChunkFetches {
         this.get = get;
         this.mode = mode;
         budget = new HeapBudget(Math.max(2L * Chunk.BYTES_MAX, heapBytes));
+        unstoredMax = (int) Math.max(1, Math.min(UNSTORED_MAX, heapBytes / Chunk.BYTES_MAX));
     }
 
     /**
      * Fetches a chunk. Fails as MISSING only when every member said that it has no intact copy, and as UNAVAILABLE when
      * one that may have it did not answer.
      *
-     * @param store stores the bytes before the fetch completes, and returns them
+     * @param store stores the bytes before the fetch completes, and returns them. Only a repair fails with it
      */
     Future<byte[]> fetch(Chunk chunk, Members from, Function<byte[], Future<byte[]>> store) {
+        synchronized (unstored) {
+            byte[] recent = unstored.get(chunk);
+            if (recent != null) {
+                return Future.succeededFuture(recent);
+            }
+        }
         Promise<byte[]> promise = Promise.promise();
         Future<byte[]> running = underWay.putIfAbsent(chunk, promise.future());
         if (running != null) {
@@ -98,11 +116,30 @@ final class ChunkFetches {
         budget.reserve(heapBytes, vertx.getOrCreateContext())
                 .recover(full -> Future.failedFuture(
                         new ContentStoreException(Kind.UNAVAILABLE, "too many chunks are being fetched already", full)))
-                .compose(granted ->
-                        new Fetch(chunk, from).start().compose(store).onComplete(done -> budget.release(heapBytes)))
+                .compose(granted -> new Fetch(chunk, from)
+                        .start()
+                        .compose(bytes -> mode == Mode.REPAIR
+                                ? store.apply(bytes)
+                                : store.apply(bytes).otherwise(refusal -> keepOnHeap(chunk, bytes)))
+                        .onComplete(done -> budget.release(heapBytes)))
                 .onComplete(done -> underWay.remove(chunk))
                 .onComplete(promise);
         return promise.future();
+    }
+
+    private byte[] keepOnHeap(Chunk chunk, byte[] bytes) {
+        synchronized (unstored) {
+            unstored.put(chunk, bytes);
+            if (unstored.size() > unstoredMax) {
+                unstored.remove(unstored.keySet().iterator().next());
+            }
+        }
+        vertx.setTimer(UNSTORED_MILLIS, id -> {
+            synchronized (unstored) {
+                unstored.remove(chunk);
+            }
+        });
+        return bytes;
     }
 
     private final class Fetch {

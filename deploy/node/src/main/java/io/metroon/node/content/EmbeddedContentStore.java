@@ -55,11 +55,17 @@ final class EmbeddedContentStore implements ContentStore {
     // does not wait for it.
     private static final long TIMEOUT_MILLIS = TimeUnit.SECONDS.toMillis(55);
 
+    private static final long SLOW_PUT_MILLIS = 1_000;
+
+    private final Vertx vertx;
     private final OwnDisk disk;
     private final NodeDisks disks;
     private final PeerChunks peerChunks;
     private final Supplier<Members> members;
-    private final WorkerExecutor clientThreads;
+    private final WorkerExecutor writeThreads;
+    /** Apart from those that write, which mostly wait for syncs. */
+    private final WorkerExecutor readThreads;
+
     private final WorkerExecutor repairThreads;
     private final WorkerExecutor peerThreads;
     private final ChunkFacade facade;
@@ -80,13 +86,15 @@ final class EmbeddedContentStore implements ContentStore {
      */
     EmbeddedContentStore(
             Vertx vertx, OwnDisk disk, PeerKeys keys, PeerGuard guard, Supplier<Members> members, long heapBytes) {
+        this.vertx = vertx;
         this.disk = disk;
         this.members = members;
         disks = disk.disks();
         peerChunks = new PeerChunks(vertx, new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS));
         PeerChunks forRepairs = new PeerChunks(vertx, new PeerClient(vertx, keys, REPAIRS_MAX, TIMEOUT_MILLIS));
         String name = "metroon-" + keys.node();
-        clientThreads = vertx.createSharedWorkerExecutor(name + "-content", DISK_THREADS, 1, TimeUnit.MINUTES);
+        writeThreads = vertx.createSharedWorkerExecutor(name + "-content", DISK_THREADS, 1, TimeUnit.MINUTES);
+        readThreads = vertx.createSharedWorkerExecutor(name + "-content-reads", DISK_THREADS, 1, TimeUnit.MINUTES);
         repairThreads = vertx.createSharedWorkerExecutor(name + "-repair", REPAIRS_MAX, 1, TimeUnit.MINUTES);
         peerThreads = vertx.createSharedWorkerExecutor(name + "-peer-content", PEER_THREADS, 1, TimeUnit.MINUTES);
         facade = new ChunkFacade(disk, guard, new HeapBudget(heapBytes), peerThreads);
@@ -119,8 +127,13 @@ final class EmbeddedContentStore implements ContentStore {
         List<Holder> learners = holders(now.learners(), purpose);
         // This node first: its copy serves the next read here.
         (now.votes() ? voters : learners).add(0, holder(null, purpose));
-        return MajorityPut.start(new OutgoingChunk(chunk, bytes), voters, now.needed(), learners)
+        return MajorityPut.start(new OutgoingChunk(chunk, bytes), voters, now.needed(), learners, this::ifSlow)
                 .toCompletionStage();
+    }
+
+    private void ifSlow(Future<?> result, Runnable task) {
+        long timer = vertx.setTimer(SLOW_PUT_MILLIS, id -> task.run());
+        result.onComplete(done -> vertx.cancelTimer(timer));
     }
 
     private List<Holder> holders(List<Peer> peers, DiskRoom.Purpose purpose) {
@@ -131,7 +144,7 @@ final class EmbeddedContentStore implements ContentStore {
         return holders.computeIfAbsent(
                 new Target(peer, purpose),
                 target -> new Holder(sent -> peer == null
-                        ? write(clientThreads, sent.chunk(), sent.bytes(), purpose)
+                        ? write(writeThreads, sent.chunk(), sent.bytes(), purpose)
                         : peerChunks.put(peer, sent, purpose)));
     }
 
@@ -154,7 +167,7 @@ final class EmbeddedContentStore implements ContentStore {
         byte[] inMemory = disks.readFromMemory(chunk, offset, length);
         return inMemory != null
                 ? Future.succeededFuture(inMemory)
-                : clientThreads.executeBlocking(() -> disk.read(chunk, offset, length), false);
+                : readThreads.executeBlocking(() -> disk.read(chunk, offset, length), false);
     }
 
     @Override
@@ -171,11 +184,7 @@ final class EmbeddedContentStore implements ContentStore {
     }
 
     private Future<byte[]> fetch(Chunk chunk) {
-        // A chunk that can't be stored here can still be read.
-        return reads.fetch(
-                chunk,
-                members.get(),
-                bytes -> keepFetched(clientThreads, chunk, bytes).otherwise(bytes));
+        return reads.fetch(chunk, members.get(), bytes -> keepFetched(writeThreads, chunk, bytes));
     }
 
     /** Gives this node a sound copy of a chunk. Blocks on its disks, but not on other nodes. */
@@ -275,7 +284,8 @@ final class EmbeddedContentStore implements ContentStore {
 
     @Override
     public void close() {
-        clientThreads.close();
+        writeThreads.close();
+        readThreads.close();
         repairThreads.close();
         peerThreads.close();
     }

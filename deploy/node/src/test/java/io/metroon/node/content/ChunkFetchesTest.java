@@ -1,6 +1,8 @@
 package io.metroon.node.content;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
@@ -14,7 +16,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
@@ -78,6 +84,47 @@ class ChunkFetchesTest {
         assertThat(unanswered).hasSize(1);
         unanswered.get(0).complete(BYTES);
         assertThat(probe.await()).isEqualTo(BYTES);
+    }
+
+    /** A download asks for a chunk once for each of its windows. */
+    @Test
+    void aChunkThatCannotBeStored_servesTheNextReads_forAMoment(Vertx vertx) {
+        AtomicInteger sent = new AtomicInteger();
+        ChunkFetches fetches = new ChunkFetches(
+                vertx,
+                (peer, chunk) -> Future.succeededFuture(BYTES).andThen(done -> sent.incrementAndGet()),
+                0,
+                ChunkFetches.Mode.READ);
+        IntConsumer read = number -> assertThat(fetches.fetch(
+                                new Chunk(Hashes.of(BYTES), 1, number), members, bytes -> Future.failedFuture("full"))
+                        .result())
+                .isEqualTo(BYTES);
+
+        // On the loop of the timers, so that none fires in between.
+        CompletableFuture<Integer> fetched = new CompletableFuture<>();
+        vertx.runOnContext(begun -> fetched.completeAsync(
+                () -> {
+                    IntStream.of(1, 1, 1, 2, 2, 1).forEach(read);
+                    return sent.get();
+                },
+                Runnable::run));
+
+        assertThat(fetched.join()).as("with room for one chunk").isEqualTo(3);
+        await().until(() -> {
+            read.accept(1);
+            return sent.get() == 4;
+        });
+    }
+
+    @Test
+    void aRepair_failsIfItsChunkCannotBeStored(Vertx vertx) {
+        members = new Members(List.of(SECOND), List.of(), true);
+        ChunkFetches fetches = new ChunkFetches(vertx, this::get, 0, ChunkFetches.Mode.REPAIR);
+
+        Future<byte[]> repair =
+                fetches.fetch(new Chunk(Hashes.of(BYTES), 1, 1), members, bytes -> Future.failedFuture("full"));
+
+        assertThatThrownBy(repair::await).hasMessage("full");
     }
 
     @Test

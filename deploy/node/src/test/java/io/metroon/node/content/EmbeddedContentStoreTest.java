@@ -19,7 +19,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -36,6 +39,7 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
 
     private NodeDisks disks;
     private ContentStore store;
+    private volatile Runnable onStored = () -> {};
 
     @BeforeEach
     void open(Vertx vertx) throws IOException {
@@ -52,7 +56,7 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
         PeerKeys keys = new PeerKeys(1, "c1", PeerSecret.NONE, null);
         store = new EmbeddedContentStore(
                 vertx,
-                new OwnDisk(disks, stored -> {}, unreadable -> {}),
+                new OwnDisk(disks, stored -> onStored.run(), unreadable -> {}),
                 keys,
                 new PeerGuard(keys, System::nanoTime),
                 () -> new Members(List.of(), List.of(), true),
@@ -85,6 +89,27 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
     @Override
     protected void lose(Chunk chunk) throws IOException {
         Files.delete(path(chunk));
+    }
+
+    @Test
+    void aRead_doesNotWaitBehindTheSyncsOfUploads() throws Exception {
+        byte[] old = bytes(200_000);
+        await(store.put(chunk(old), old));
+        CompletableFuture<Void> synced = new CompletableFuture<>();
+        onStored = synced::join;
+        List<CompletableFuture<Void>> uploads = IntStream.rangeClosed(1, 8)
+                .mapToObj(
+                        length -> store.put(chunk(bytes(length)), bytes(length)).toCompletableFuture())
+                .toList();
+        try {
+            assertThat(store.read(chunk(old), 0, old.length)
+                            .toCompletableFuture()
+                            .get(30, TimeUnit.SECONDS))
+                    .isEqualTo(old);
+        } finally {
+            synced.complete(null);
+            uploads.forEach(CompletableFuture::join);
+        }
     }
 
     @Test

@@ -38,10 +38,23 @@ class MajorityPutTest {
     private final Holder alsoKeeps = new Holder(chunk -> Future.succeededFuture());
     private final Holder fails = new Holder(
             chunk -> Future.failedFuture(new ContentStoreException(Kind.UNAVAILABLE, "this node does not answer")));
+    private final Holder full = new Holder(chunk -> Future.failedFuture(noSpace()));
+    private final List<Runnable> timers = new ArrayList<>();
 
-    private static Future<Void> put(List<Holder> voters, List<Holder> learners) {
-        return MajorityPut.start(
-                new OutgoingChunk(CHUNK, ChunkBytes.of(BYTES)), voters, voters.size() / 2 + 1, learners);
+    private static ContentStoreException noSpace() {
+        return new ContentStoreException(Kind.NO_SPACE, "this disk is full");
+    }
+
+    private static Kind kind(Future<Void> failed) {
+        return ((ContentStoreException) failed.cause()).kind();
+    }
+
+    private Future<Void> put(List<Holder> voters, List<Holder> learners) {
+        return put(new OutgoingChunk(CHUNK, ChunkBytes.of(BYTES)), voters, learners);
+    }
+
+    private Future<Void> put(OutgoingChunk chunk, List<Holder> voters, List<Holder> learners) {
+        return MajorityPut.start(chunk, voters, voters.size() / 2 + 1, learners, (result, slow) -> timers.add(slow));
     }
 
     @Test
@@ -64,7 +77,45 @@ class MajorityPutTest {
     void tooFew_saysHowManyAndWhy() {
         Future<Void> put = put(List.of(keeps, fails, fails), List.of());
         assertThat(put.cause()).hasMessageContaining("only 1 of the 2").hasMessageContaining("does not answer");
-        assertThat(((ContentStoreException) put.cause()).kind()).isEqualTo(Kind.UNAVAILABLE);
+        assertThat(kind(put)).isEqualTo(Kind.UNAVAILABLE);
+    }
+
+    /** Clients give up at NO_SPACE, and a mount then drops its buffered writes. */
+    @Test
+    void oneFullVoter_besideOneThatRestarts_isNoFinalRefusal() {
+        for (List<Holder> voters : List.of(List.of(keeps, fails, full), List.of(keeps, full, fails))) {
+            Future<Void> put = put(voters, List.of());
+            assertThat(kind(put)).isEqualTo(Kind.UNAVAILABLE);
+            assertThat(put.cause()).hasMessageContaining("does not answer").hasMessageContaining("is full");
+        }
+    }
+
+    @Test
+    void aFullMajority_isAFinalRefusal_whicheverVoterAnswersLast() {
+        assertThat(kind(put(List.of(full, full, fails), List.of()))).isEqualTo(Kind.NO_SPACE);
+        assertThat(kind(put(List.of(full, full, hangs), List.of()))).isEqualTo(Kind.NO_SPACE);
+
+        Future<Void> put = put(List.of(full, fails, hangs), List.of());
+        asked.get(1).fail(noSpace());
+        assertThat(kind(put)).isEqualTo(Kind.NO_SPACE);
+    }
+
+    @Test
+    void aVoterThatLagged_isAskedOnce_ifAnotherFallsSilent() {
+        Holder silent = new Holder(chunk -> Promise.<Void>promise().future());
+        for (int i = 0; i < 8; i++) {
+            put(List.of(keeps, alsoKeeps, hangs), List.of());
+        }
+        assertThat(timers).isEmpty();
+        Future<Void> put = put(List.of(keeps, silent, hangs), List.of());
+        asked.forEach(Promise::complete);
+
+        timers.forEach(Runnable::run);
+        timers.forEach(Runnable::run);
+
+        assertThat(asked).hasSize(9);
+        asked.get(8).complete();
+        assertThat(put.succeeded()).isTrue();
     }
 
     @Test
@@ -92,7 +143,7 @@ class MajorityPutTest {
         });
         List<Future<Void>> puts = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            puts.add(MajorityPut.start(WHOLE, List.of(keeps, hangs, lags), 2, List.of()));
+            puts.add(put(WHOLE, List.of(keeps, hangs, lags), List.of()));
             if (i >= 9) {
                 storing.remove().complete();
             }
@@ -107,7 +158,7 @@ class MajorityPutTest {
     }
 
     private List<Future<Void>> twentyThatNeedTheSlowVoter() {
-        return Stream.generate(() -> MajorityPut.start(WHOLE, List.of(keeps, hangs, fails), 2, List.of()))
+        return Stream.generate(() -> put(WHOLE, List.of(keeps, hangs, fails), List.of()))
                 .limit(20)
                 .toList();
     }
