@@ -42,6 +42,8 @@ final class HealthReports {
 
     private record Heard(HealthReport report, long tick, long nanos) {}
 
+    record Shortage(ReplicaException.Kind kind, String reason) {}
+
     /** A state machine's report, and when it arrived by the monotonic clock. */
     record Dated(MachineReport report, long nanos) {
         /**
@@ -154,12 +156,12 @@ final class HealthReports {
     }
 
     /**
-     * Why a command is not admitted; empty if it is. Only the disks of the leader and of a phase-2 quorum count, so full disks of a
-     * minority don't stop writes.
+     * Why a command is not admitted, if it isn't. Only the disks of the leader and of a phase-2 quorum count, so full disks of a
+     * minority don't stop writes. Clients give up at NO_SPACE, so a leader that is about to hand over is only UNAVAILABLE.
      */
-    String shortage(EpochConfig epoch, int leader, SpaceEffect need) {
+    Optional<Shortage> shortage(EpochConfig epoch, int leader, SpaceEffect need) {
         if (isAmpleEverywhere()) {
-            return "";
+            return Optional.empty();
         }
         Predicate<Integer> hasRoom = need == SpaceEffect.GROWS
                 ? node -> roomOf(node) == DiskSpace.AMPLE
@@ -171,13 +173,19 @@ final class HealthReports {
         List<Integer> without = voters.stream().filter(hasRoom.negate()).toList();
         boolean enough = voters.size() - without.size() >= epoch.phase2Quorum();
         if (enough && (leader == 0 || hasRoom.test(leader))) {
-            return "";
+            return Optional.empty();
         }
-        return "no space: the disk of " + (without.size() == 1 ? "node " : "nodes ")
+        if (enough && voters.stream().anyMatch(node -> epoch.mayLead(node) && roomOf(node) == DiskSpace.AMPLE)) {
+            return Optional.of(new Shortage(
+                    ReplicaException.Kind.UNAVAILABLE,
+                    "the disk of node " + leader + " is nearly full, and no other node leads yet"));
+        }
+        String reason = "no space: the disk of " + (without.size() == 1 ? "node " : "nodes ")
                 + without.stream()
                         .map(String::valueOf)
                         .reduce((one, other) -> one + ", " + other)
                         .orElse("?")
                 + (need == SpaceEffect.GROWS ? " is nearly full; reads and deletes go on" : " is full; reads go on");
+        return Optional.of(new Shortage(ReplicaException.Kind.NO_SPACE, reason));
     }
 }

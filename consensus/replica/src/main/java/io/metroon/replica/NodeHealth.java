@@ -176,7 +176,8 @@ final class NodeHealth<R> {
             report(false);
         }
         boolean leads = view.role() == CoreView.Role.LEADING;
-        if (leads && reports.shouldNotLead() && ++ticksToHandOver % HAND_OVER_TICKS == 1) {
+        ticksToHandOver = leads && reports.shouldNotLead() ? ticksToHandOver + 1 : 0;
+        if (ticksToHandOver % HAND_OVER_TICKS == 1) {
             fitter(view).ifPresent(loop::handOver);
         }
     }
@@ -278,7 +279,7 @@ final class NodeHealth<R> {
     }
 
     /** Why a command is not admitted; empty if it is. */
-    String shortage(SpaceEffect need) {
+    Optional<HealthReports.Shortage> shortage(SpaceEffect need) {
         return reports.shortage(loop.epoch(), leader, need);
     }
 

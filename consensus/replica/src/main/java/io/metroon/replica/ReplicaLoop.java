@@ -21,6 +21,7 @@ import io.metroon.replica.transport.PeerNetwork;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -302,11 +303,12 @@ final class ReplicaLoop<R> {
     // ---- requests ----
 
     void propose(byte[] command, SpaceEffect need, Duration timeout, CompletableFuture<Committed<R>> future) {
-        String shortage = health.shortage(need);
+        Optional<HealthReports.Shortage> shortage = health.shortage(need);
         if (shortage.isEmpty()) {
             proposals.add(command, timeout, future);
         } else {
-            future.completeExceptionally(new ReplicaException(ReplicaException.Kind.NO_SPACE, shortage));
+            future.completeExceptionally(
+                    new ReplicaException(shortage.get().kind(), shortage.get().reason()));
         }
     }
 

@@ -114,12 +114,16 @@ class DiskFaultTest {
         try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
             int full = leader(cluster, 1);
             cluster.faults(full).leave(1 << 20);
-            await().atMost(SETTLE).until(() -> {
+            await().atMost(SETTLE).pollInterval(Duration.ofMillis(1)).until(() -> {
+                // Clients give up at NO_SPACE, and a mount then drops its buffered writes.
+                assertThat(refusal(cluster.node(full), "meanwhile", SpaceEffect.GROWS))
+                        .isNotEqualTo(ReplicaException.Kind.NO_SPACE);
                 int now = leader(cluster, full % 3 + 1);
                 return now != 0 && now != full;
             });
             // The node with the full disk accepts writes, too, and forwards them to the leader.
             await().atMost(SETTLE)
+                    .ignoreExceptions()
                     .untilAsserted(() -> propose(cluster.node(full), "more", SpaceEffect.GROWS)
                             .join());
         }
