@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -111,12 +112,12 @@ class ContentTest {
     }
 
     /** Starts again if a busy machine has let the short deadline of the upload pass. */
-    private void put(int node, String path, byte[] bytes) {
+    private void put(int node, String path, byte[] bytes, String... headers) {
         HttpResponse<byte[]> response = Awaitility.await()
                 .pollInSameThread()
                 .atMost(2, TimeUnit.MINUTES)
                 .until(
-                        () -> send(node, "PUT", "/v1/content" + path, bytes),
+                        () -> send(node, "PUT", "/v1/content" + path, bytes, headers),
                         answer ->
                                 !new String(answer.body(), StandardCharsets.UTF_8).contains("the upload has expired"));
         assertThat(response.statusCode())
@@ -209,6 +210,41 @@ class ContentTest {
 
         awaitChunks(2, 3);
         assertThat(get(3, "/while-away")).isEqualTo(bytes(CHUNK + 7));
+    }
+
+    /** Superusers have no share of the space, so this takes an ordinary user. */
+    @Test
+    @Tag("full")
+    void aNodeWhoseDiskIsFull_storesTheUploadsOfUsersOnTheOthers() {
+        NodeConfig roomy = nodes.get(2);
+        NodeConfig full = new NodeConfig(3, roomy.data(), roomy.members(), Integer.MAX_VALUE, null, EAGER);
+        vertx.undeploy(deployments.get(2)).await();
+        vertx.deployVerticle(new MetroonNode(full)).await();
+        awaitReady(full);
+        awaitStatus(201, "PUT", "/v1/fs/shared?type=directory", "");
+        awaitStatus(200, "PATCH", "/v1/fs/shared", "{\"mode\":\"0777\"}");
+        for (String user : List.of("root", "ada")) {
+            awaitStatus(201, "POST", "/v1/users", "{\"name\":\"" + user + "\",\"password\":\"long enough\"}");
+        }
+
+        put(3, "/shared/f", bytes(2 * CHUNK), "Authorization", login("ada"));
+
+        assertThat(get(3, "/shared/f", "Authorization", login("ada"))).isEqualTo(bytes(2 * CHUNK));
+        assertThat(chunks(3)).isEmpty();
+    }
+
+    private static String login(String user) {
+        return "Basic " + Base64.getEncoder().encodeToString((user + ":long enough").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** As root. The cluster may be electing a leader, or raising its feature level. */
+    private void awaitStatus(int status, String method, String target, String json) {
+        String[] headers = {"Content-Type", "application/json", "Authorization", login("root"), "Prefer", "wait=60"};
+        Awaitility.await()
+                .atMost(2, TimeUnit.MINUTES)
+                .untilAsserted(() -> assertThat(send(3, method, target, json.getBytes(StandardCharsets.UTF_8), headers)
+                                .statusCode())
+                        .isEqualTo(status));
     }
 
     @Test

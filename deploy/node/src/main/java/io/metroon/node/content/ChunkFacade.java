@@ -35,6 +35,9 @@ final class ChunkFacade implements Facade {
     /** Present if the chunk comes from packing. */
     static final String PACKED = "metroon-chunk-packed";
 
+    /** In the answer to a PUT: the space for further chunks. */
+    static final String BYTES_FREE = "metroon-bytes-free";
+
     /** The node has no intact copy. */
     static final int NOT_SOUND = 500;
 
@@ -97,7 +100,8 @@ final class ChunkFacade implements Facade {
         return body(call, chunk)
                 .compose(body -> onDisk(() -> {
                     disk.write(chunk, intact(chunk, body, checksum), purpose);
-                    return Response.empty(Response.NO_CONTENT);
+                    return Response.empty(Response.NO_CONTENT)
+                            .with(BYTES_FREE, Long.toString(disk.disks().bytesFree()));
                 }))
                 .recover(ChunkFacade::ofDisk)
                 .onComplete(done -> budget.release(chunk.length()));

@@ -82,7 +82,7 @@ final class EmbeddedContentStore implements ContentStore {
      * @param keys what it shows other nodes
      * @param guard checks what they show
      * @param members supplies the current members
-     * @param heapBytes limit for chunks on the heap that other nodes send or ask for, and the same for those that this node fetches
+     * @param heapBytes limit for chunks on the heap that other nodes send or ask for, and the same for those that this node fetches. At most half as much again is for fetched ones that it can't store
      */
     EmbeddedContentStore(
             Vertx vertx, OwnDisk disk, PeerKeys keys, PeerGuard guard, Supplier<Members> members, long heapBytes) {
@@ -90,8 +90,10 @@ final class EmbeddedContentStore implements ContentStore {
         this.disk = disk;
         this.members = members;
         disks = disk.disks();
-        peerChunks = new PeerChunks(vertx, new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS));
-        PeerChunks forRepairs = new PeerChunks(vertx, new PeerClient(vertx, keys, REPAIRS_MAX, TIMEOUT_MILLIS));
+        peerChunks =
+                new PeerChunks(vertx, new PeerClient(vertx, keys, CONNECTIONS_MAX, TIMEOUT_MILLIS), System::nanoTime);
+        PeerChunks forRepairs =
+                new PeerChunks(vertx, new PeerClient(vertx, keys, REPAIRS_MAX, TIMEOUT_MILLIS), System::nanoTime);
         String name = "metroon-" + keys.node();
         writeThreads = vertx.createSharedWorkerExecutor(name + "-content", DISK_THREADS, 1, TimeUnit.MINUTES);
         readThreads = vertx.createSharedWorkerExecutor(name + "-content-reads", DISK_THREADS, 1, TimeUnit.MINUTES);
@@ -104,6 +106,11 @@ final class EmbeddedContentStore implements ContentStore {
 
     NodeDisks disks() {
         return disks;
+    }
+
+    /** See {@link PeerChunks#bytesFreeOfMajority}. */
+    long bytesFreeOfMajority(long own) {
+        return peerChunks.bytesFreeOfMajority(members.get(), own);
     }
 
     /** The routes for other nodes. */

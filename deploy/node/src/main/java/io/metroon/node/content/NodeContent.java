@@ -62,6 +62,7 @@ public final class NodeContent {
     private final DeclaredSettings settings;
     private final LockedContent locked;
     private final NodeDisks nodeDisks;
+    private final EmbeddedContentStore disks;
     private final NodeExams exams;
     private final DepartureCensus.Parts census;
     private final Backlog backlog = new Backlog(Backlog.QUEUE_MAX);
@@ -115,7 +116,7 @@ public final class NodeContent {
         locked = new LockedContent(namespace, clockMillis, settings.lockBound(), config.data());
         nodeDisks = new NodeDisks(config, replica.cluster(), backlog::recount);
         OwnDisk disk = new OwnDisk(nodeDisks, backlog::stored, this::unreadable);
-        EmbeddedContentStore disks = new EmbeddedContentStore(
+        disks = new EmbeddedContentStore(
                 vertx, disk, keys, guard, replica::members, ContentConfig.heapBytesByDefault());
         boolean founder = meta.current().epoch() == 1
                 && meta.current().lists(config.node(), meta.identity().store());
@@ -467,7 +468,7 @@ public final class NodeContent {
                 config.content().chunkLifeMillis(),
                 ContentConfig.heapBytesByDefault(),
                 namespace::knows,
-                () -> store.placement().isOnDisks() ? bytesFree() : Long.MAX_VALUE);
+                () -> store.placement().isOnDisks() ? disks.bytesFreeOfMajority(bytesFree()) : Long.MAX_VALUE);
     }
 
     /** The routes for other nodes. */

@@ -14,7 +14,11 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpMethod;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.stream.LongStream;
 
 /**
  * Sends chunks to other nodes and gets chunks from them, over the routes of {@link ChunkFacade}. Failures are
@@ -25,6 +29,7 @@ final class PeerChunks {
     private static final int RETRIES = 24;
 
     private static final long RETRY_MILLIS = 100;
+    private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
     private static final int BUSY = 503;
@@ -32,10 +37,39 @@ final class PeerChunks {
 
     private final Vertx vertx;
     private final PeerClient client;
+    private final LongSupplier nanoTime;
+    private final Map<Integer, Room> rooms = new ConcurrentHashMap<>();
 
-    PeerChunks(Vertx vertx, PeerClient client) {
+    /** What a node has said of its space, and when. */
+    private record Room(long bytesFree, long nanos) {}
+
+    PeerChunks(Vertx vertx, PeerClient client, LongSupplier nanoTime) {
         this.vertx = vertx;
         this.client = client;
+        this.nanoTime = nanoTime;
+    }
+
+    /**
+     * The space for chunks that a majority of the voters has, and at least this node's {@code own}. A voter that has stored no chunk
+     * lately counts as having room: the next put then tells.
+     */
+    long bytesFreeOfMajority(Members members, long own) {
+        long now = nanoTime.getAsLong();
+        LongStream others = members.voters().stream()
+                .map(peer -> Optional.ofNullable(rooms.get(peer.node())))
+                .mapToLong(last -> last.filter(room -> now - room.nanos < ROOM_NANOS)
+                        .map(Room::bytesFree)
+                        .orElse(Long.MAX_VALUE));
+        long[] ascending = LongStream.concat(others, members.votes() ? LongStream.of(own) : LongStream.empty())
+                .sorted()
+                .toArray();
+        return ascending.length == 0 ? own : Math.max(own, ascending[ascending.length - members.needed()]);
+    }
+
+    /** Nodes of earlier releases don't tell. They count as full, which leaves the decision to this node's own disk. */
+    private void noteRoom(Peer peer, PeerClient.Reply answer) {
+        String told = answer.headers().get(ChunkFacade.BYTES_FREE);
+        rooms.put(peer.node(), new Room(told == null ? 0 : Long.parseLong(told), nanoTime.getAsLong()));
     }
 
     /** Stores a chunk at a peer; completes when it is durable there. Retries while the peer is busy. */
@@ -54,9 +88,11 @@ final class PeerChunks {
             if (response.statusCode() == BUSY && retries > 0) {
                 return pause(retries).compose(later -> put(peer, chunk, headers, bytes, retries - 1));
             }
-            return response.statusCode() == NO_CONTENT
-                    ? Future.succeededFuture()
-                    : Future.failedFuture(refusal(peer, chunk, response));
+            if (response.statusCode() != NO_CONTENT) {
+                return Future.failedFuture(refusal(peer, chunk, response));
+            }
+            noteRoom(peer, response);
+            return Future.succeededFuture();
         });
     }
 

@@ -31,6 +31,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -48,6 +49,7 @@ class PeerChunksTest {
     private static final int PUTS = 30;
 
     private volatile Runnable onDisk = () -> {};
+    private final AtomicLong nanos = new AtomicLong();
     private NodeDisks disks;
     private EmbeddedContentStore store;
     private RunningGateway gateway;
@@ -69,7 +71,7 @@ class PeerChunksTest {
                 64 << 20);
         gateway = new RunningGateway(vertx, guard, store.facade());
         peer = new Peer(1, Address.loopback(gateway.port));
-        chunks = new PeerChunks(vertx, new PeerClient(vertx, KEYS, PUTS, 60_000));
+        chunks = new PeerChunks(vertx, new PeerClient(vertx, KEYS, PUTS, 60_000), nanos::get);
     }
 
     @AfterEach
@@ -126,6 +128,31 @@ class PeerChunksTest {
                             .await())
                     .isEmpty();
         }
+    }
+
+    @Test
+    void theSpaceOfAMajority_isWhatItsVotersHaveToldLately(Vertx vertx) {
+        HttpServer ofOldRelease = vertx.createHttpServer()
+                .requestHandler(request -> request.response().setStatusCode(204).end())
+                .listen(0, "127.0.0.1")
+                .await();
+        Peer old = new Peer(2, Address.loopback(ofOldRelease.actualPort()));
+        Peer silent = new Peer(3, Address.loopback(1));
+        Members three = new Members(List.of(peer, silent), List.of(), true);
+        assertThat(chunks.bytesFreeOfMajority(three, -1)).isEqualTo(Long.MAX_VALUE);
+
+        for (Peer one : List.of(peer, old)) {
+            chunks.put(one, new OutgoingChunk(CHUNK, ChunkBytes.of(BYTES)), DiskRoom.Purpose.UPLOAD)
+                    .await();
+        }
+
+        assertThat(chunks.bytesFreeOfMajority(three, -1)).isStrictlyBetween(0L, Long.MAX_VALUE);
+        assertThat(chunks.bytesFreeOfMajority(new Members(List.of(old, silent), List.of(), true), 7))
+                .isEqualTo(7);
+        assertThat(chunks.bytesFreeOfMajority(new Members(List.of(), List.of(peer), true), 7))
+                .isEqualTo(7);
+        nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
+        assertThat(chunks.bytesFreeOfMajority(three, -1)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test
