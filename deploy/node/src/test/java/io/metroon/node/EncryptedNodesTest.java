@@ -13,17 +13,24 @@ import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.HttpSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.TlsFiles;
+import io.metroon.node.peer.Peer;
+import io.metroon.node.peer.PeerClient;
+import io.metroon.node.peer.PeerKeys;
 import io.metroon.node.tls.CertifiedUser;
 import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.log.MetaFile;
 import io.metroon.replica.transport.CertifiedNode;
+import io.metroon.replica.transport.PeerSecret;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientRequest;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.HttpServer;
+import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.http.RequestOptions;
 import io.vertx.core.net.PemKeyCertOptions;
@@ -61,10 +68,13 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
@@ -171,6 +181,32 @@ class EncryptedNodesTest {
                 .build();
         assertThat(client.send(asIfFromANode, BodyHandlers.ofString()).body())
                 .contains("only nodes of this cluster may access this");
+    }
+
+    /** Without TLS, the connections are closed after ten seconds at most. */
+    @Test
+    void aPauseBetweenTwoUploads_costsNoFurtherHandshake(Vertx vertx) throws Exception {
+        NodeConfig node = found(1).get(0);
+        TlsFiles files = Objects.requireNonNull(node.tls());
+        AtomicInteger handshakes = new AtomicInteger();
+        HttpServer other = vertx.createHttpServer(new HttpServerOptions()
+                        .setSsl(true)
+                        .setKeyCertOptions(new PemKeyCertOptions()
+                                .setCertPath(files.certificate().toString())
+                                .setKeyPath(files.key().toString())))
+                .connectionHandler(connection -> handshakes.incrementAndGet())
+                .requestHandler(request -> request.response().end())
+                .listen(0, "127.0.0.1")
+                .await();
+        PeerKeys keys = new PeerKeys(1, "c1", PeerSecret.NONE, NodeCertificates.of(vertx, node));
+        PeerClient client = new PeerClient(vertx, keys, 1, TIMEOUT.toMillis());
+        Peer peer = new Peer(2, Address.loopback(other.actualPort()));
+
+        client.send(peer, HttpMethod.PUT, "/", Map.of(), Buffer.buffer()).await();
+        vertx.timer(12, TimeUnit.SECONDS).await();
+        client.send(peer, HttpMethod.PUT, "/", Map.of(), Buffer.buffer()).await();
+
+        assertThat(handshakes).hasValue(1);
     }
 
     @Test

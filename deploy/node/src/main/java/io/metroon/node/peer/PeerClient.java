@@ -35,6 +35,12 @@ public final class PeerClient {
     private static final Duration ADDRESS_LIFE = Duration.ofSeconds(1);
 
     private static final Duration LINGER = Duration.ofSeconds(5);
+    /**
+     * As long as the pool keeps an idle connection. The handshakes for one large write take more processor time than an open client does
+     * in many minutes.
+     */
+    private static final Duration LINGER_WITH_TLS = Duration.ofSeconds(HttpClientOptions.DEFAULT_KEEP_ALIVE_TIMEOUT);
+
     private static final int OK = 200;
     private static final int REFUSED = 403;
     /** Shorter than a nonce counts. */
@@ -65,7 +71,7 @@ public final class PeerClient {
                         .setMaxKeepAlive(ADDRESS_LIFE));
         client = new OnDemandClient(
                 vertx,
-                LINGER,
+                keys.certificates() == null ? LINGER : LINGER_WITH_TLS,
                 () -> vertx.httpClientBuilder()
                         .with(config)
                         .with(new PoolOptions().setHttp1MaxSize(connectionsMax))
