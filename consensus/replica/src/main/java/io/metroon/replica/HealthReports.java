@@ -151,6 +151,14 @@ final class HealthReports {
         return room == DiskSpace.AMPLE;
     }
 
+    /** Right after the start, the first report of another node may still come. */
+    private boolean mayTakeOver(int node) {
+        if (node == self) {
+            return !shouldNotLead();
+        }
+        return isHeard(node) ? mayLead(node) : now < FRESH_TICKS;
+    }
+
     private DiskSpace roomOf(int node) {
         return node == self ? room : fresh(node).map(HealthReport::room).orElse(DiskSpace.AMPLE);
     }
@@ -175,7 +183,7 @@ final class HealthReports {
         if (enough && (leader == 0 || hasRoom.test(leader))) {
             return Optional.empty();
         }
-        if (enough && voters.stream().anyMatch(node -> epoch.mayLead(node) && roomOf(node) == DiskSpace.AMPLE)) {
+        if (enough && voters.stream().anyMatch(node -> epoch.mayLead(node) && mayTakeOver(node))) {
             return Optional.of(new Shortage(
                     ReplicaException.Kind.UNAVAILABLE,
                     "the disk of node " + leader + " is nearly full, and no other node leads yet"));
