@@ -183,7 +183,7 @@ class EncryptedNodesTest {
                 .contains("only nodes of this cluster may access this");
     }
 
-    /** Without TLS, the connections are closed after ten seconds at most. */
+    /** The pause is longer than the ten seconds for which connections are kept without TLS. */
     @Test
     void aPauseBetweenTwoUploads_costsNoFurtherHandshake(Vertx vertx) throws Exception {
         NodeConfig node = found(1).get(0);

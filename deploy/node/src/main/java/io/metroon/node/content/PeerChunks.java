@@ -29,7 +29,8 @@ final class PeerChunks {
     private static final int RETRIES = 24;
 
     private static final long RETRY_MILLIS = 100;
-    private static final long ROOM_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final long ROOM_NANOS = TimeUnit.MINUTES.toNanos(1);
+    private static final long UNTOLD_BYTES = 16L * Chunk.BYTES_MAX;
     private static final int OK = 200;
     private static final int NO_CONTENT = 204;
     private static final int BUSY = 503;
@@ -50,26 +51,28 @@ final class PeerChunks {
     }
 
     /**
-     * The space for chunks that a majority of the voters has, and at least this node's {@code own}. A voter that has stored no chunk
-     * lately counts as having room: the next put then tells.
+     * The space for chunks that a majority of the voters has, and at least this node's {@code own}. A voter that has not told its space
+     * lately counts as having as much as this node, and enough for the first puts, by which it tells.
      */
     long bytesFreeOfMajority(Members members, long own) {
         long now = nanoTime.getAsLong();
         LongStream others = members.voters().stream()
-                .map(peer -> Optional.ofNullable(rooms.get(peer.node())))
-                .mapToLong(last -> last.filter(room -> now - room.nanos < ROOM_NANOS)
+                .mapToLong(peer -> Optional.ofNullable(rooms.get(peer.node()))
+                        .filter(room -> now - room.nanos < ROOM_NANOS)
                         .map(Room::bytesFree)
-                        .orElse(Long.MAX_VALUE));
+                        .orElse(Math.max(own, UNTOLD_BYTES)));
         long[] ascending = LongStream.concat(others, members.votes() ? LongStream.of(own) : LongStream.empty())
                 .sorted()
                 .toArray();
         return ascending.length == 0 ? own : Math.max(own, ascending[ascending.length - members.needed()]);
     }
 
-    /** Nodes of earlier releases don't tell. They count as full, which leaves the decision to this node's own disk. */
+    /** Nodes of earlier releases don't tell. */
     private void noteRoom(Peer peer, PeerClient.Reply answer) {
         String told = answer.headers().get(ChunkFacade.BYTES_FREE);
-        rooms.put(peer.node(), new Room(told == null ? 0 : Long.parseLong(told), nanoTime.getAsLong()));
+        if (told != null) {
+            rooms.put(peer.node(), new Room(Long.parseLong(told), nanoTime.getAsLong()));
+        }
     }
 
     /** Stores a chunk at a peer; completes when it is durable there. Retries while the peer is busy. */

@@ -36,8 +36,8 @@ public final class PeerClient {
 
     private static final Duration LINGER = Duration.ofSeconds(5);
     /**
-     * As long as the pool keeps an idle connection. The handshakes for one large write take more processor time than an open client does
-     * in many minutes.
+     * As long as the pool keeps an idle connection. The handshakes for one large write take more processor time than keeping the client
+     * open for minutes.
      */
     private static final Duration LINGER_WITH_TLS = Duration.ofSeconds(HttpClientOptions.DEFAULT_KEEP_ALIVE_TIMEOUT);
 

@@ -138,21 +138,25 @@ class PeerChunksTest {
                 .await();
         Peer old = new Peer(2, Address.loopback(ofOldRelease.actualPort()));
         Peer silent = new Peer(3, Address.loopback(1));
-        Members three = new Members(List.of(peer, silent), List.of(), true);
-        assertThat(chunks.bytesFreeOfMajority(three, -1)).isEqualTo(Long.MAX_VALUE);
+        Members atALearner = new Members(List.of(peer), List.of(), false);
+        long untold = 64 << 20;
+        assertThat(chunks.bytesFreeOfMajority(atALearner, -1)).isEqualTo(untold);
 
         for (Peer one : List.of(peer, old)) {
             chunks.put(one, new OutgoingChunk(CHUNK, ChunkBytes.of(BYTES)), DiskRoom.Purpose.UPLOAD)
                     .await();
         }
 
-        assertThat(chunks.bytesFreeOfMajority(three, -1)).isStrictlyBetween(0L, Long.MAX_VALUE);
-        assertThat(chunks.bytesFreeOfMajority(new Members(List.of(old, silent), List.of(), true), 7))
-                .isEqualTo(7);
+        long told = chunks.bytesFreeOfMajority(atALearner, -1);
+        assertThat(told).isGreaterThan(untold + 1);
+        Members withOld = new Members(List.of(peer, old), List.of(), true);
+        assertThat(chunks.bytesFreeOfMajority(withOld, -1)).isEqualTo(untold);
+        Members withSilent = new Members(List.of(peer, silent), List.of(), true);
+        assertThat(chunks.bytesFreeOfMajority(withSilent, told - 1)).isEqualTo(told - 1);
         assertThat(chunks.bytesFreeOfMajority(new Members(List.of(), List.of(peer), true), 7))
                 .isEqualTo(7);
         nanos.addAndGet(TimeUnit.MINUTES.toNanos(1));
-        assertThat(chunks.bytesFreeOfMajority(three, -1)).isEqualTo(Long.MAX_VALUE);
+        assertThat(chunks.bytesFreeOfMajority(atALearner, -1)).isEqualTo(untold);
     }
 
     @Test
