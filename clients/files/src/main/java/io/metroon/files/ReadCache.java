@@ -39,7 +39,7 @@ final class ReadCache {
 
     /** A series of reads that are adjacent, or nearly so. */
     static final class Sequence {
-        /** Blocks that end before this offset may be evicted. One of which some bytes were skipped doesn't leave by being read. */
+        /** Blocks that end before this offset may be evicted. Those with skipped bytes would otherwise stay as long as the sequence. */
         long passed;
     }
 

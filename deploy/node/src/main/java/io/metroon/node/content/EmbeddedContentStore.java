@@ -82,7 +82,8 @@ final class EmbeddedContentStore implements ContentStore {
      * @param keys what it shows other nodes
      * @param guard checks what they show
      * @param members supplies the current members
-     * @param heapBytes limit for chunks on the heap that other nodes send or ask for, and the same for those that this node fetches. At most half as much again is for fetched ones that it can't store
+     * @param heapBytes limit for chunks on the heap that other nodes send or ask for, and the same for those that this node fetches.
+     *     At most half as much again is for fetched ones that it can't store
      */
     EmbeddedContentStore(
             Vertx vertx, OwnDisk disk, PeerKeys keys, PeerGuard guard, Supplier<Members> members, long heapBytes) {
