@@ -23,9 +23,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class MutantTest {
     /**
      * Number of seeds within which each mutant must be found. {@link #theSystemWithoutBugs_passesTheSameSeeds} runs the
-     * first of them.
+     * first of them. About one seed in 400 finds the rarest mutant, and any change to what a node writes or sends changes which.
      */
-    private static final int SEEDS_MAX = 600;
+    private static final int SEEDS_MAX = 4_000;
 
     private static final int SEEDS_UNMUTATED = 40;
 
