@@ -27,9 +27,9 @@ final class MajorityPut {
     private int copies;
     private int open;
 
-    /** A timer. */
+    /** How long a put waits before it also asks the voters that lag. */
     @FunctionalInterface
-    interface Patience {
+    interface Timeout {
         /** Runs the task if the result takes longer than it does from sound nodes. Doesn't keep the task, and its chunk, after the result. */
         void ifSlow(Future<?> result, Runnable task);
     }
@@ -48,16 +48,16 @@ final class MajorityPut {
      * @param learners other members, which get the chunk as well unless they lag
      */
     static Future<Void> start(
-            OutgoingChunk chunk, List<Holder> voters, int needed, List<Holder> learners, Patience patience) {
+            OutgoingChunk chunk, List<Holder> voters, int needed, List<Holder> learners, Timeout timeout) {
         MajorityPut put = new MajorityPut(chunk, voters.size(), needed);
-        put.begin(voters, patience);
+        put.begin(voters, timeout);
         learners.stream()
                 .filter(learner -> !learner.lags())
                 .forEach(learner -> learner.put(chunk, put.majority.future()));
         return put.majority.future();
     }
 
-    private void begin(List<Holder> voters, Patience patience) {
+    private void begin(List<Holder> voters, Timeout timeout) {
         List<Holder> first = new ArrayList<>();
         voters.forEach(voter -> (voter.lags() ? spare : first).add(voter));
         if (first.size() < needed) {
@@ -66,7 +66,7 @@ final class MajorityPut {
         }
         open = first.size();
         if (!spare.isEmpty()) {
-            patience.ifSlow(majority.future(), () -> takeSpare().forEach(this::ask));
+            timeout.ifSlow(majority.future(), () -> takeSpare().forEach(this::ask));
         }
         first.forEach(this::ask);
     }
