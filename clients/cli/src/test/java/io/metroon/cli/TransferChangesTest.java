@@ -173,6 +173,27 @@ class TransferChangesTest {
         assertThat(fs.exists("/in/medium")).isFalse();
     }
 
+    /** A continued run lists each directory of the target between its look at the local one and the copy. */
+    @ParameterizedTest
+    @ValueSource(strings = {"outer/inner", "outer"})
+    void import_followsNoSymlinkThatTakesTheNameOfADirectory(String replaced) throws Exception {
+        Path foreign = home.resolve("foreign");
+        Files.writeString(
+                Files.createDirectories(foreign.resolve("outer/inner")).resolve("f"), "secret");
+        Files.writeString(Files.createDirectories(source.resolve("outer/inner")).resolve("f"), "own");
+        fs.createDirectories("/in/outer/inner");
+        done("xattr", "set", "/in", "user.metroon.import", "unfinished");
+        Change replace = () -> {
+            Files.move(source.resolve(replaced), home.resolve("away"));
+            Files.createSymbolicLink(source.resolve(replaced), foreign.resolve(replaced));
+        };
+
+        failsAfter(replace, "/in/outer/inner", "import", source, "/in");
+
+        assertThat(metroon.out()).contains(source.resolve("outer/inner") + ": was replaced");
+        assertThat(fs.exists("/in/outer/inner/f")).isFalse();
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {3, 100_000})
     void export_fetchesAFileThatHasGrownSinceItsListing(int bytes) throws Exception {

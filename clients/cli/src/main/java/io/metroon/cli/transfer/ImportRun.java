@@ -19,9 +19,7 @@ import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -209,9 +207,9 @@ public final class ImportRun {
     private void entries(Importer importer, LocalEntry local, MetroonPath path) {
         tally.one(Count.DIRECTORIES);
         Map<Octets, Stat> there = resumed ? alreadyThere(path) : new HashMap<>();
-        try (DirectoryStream<Path> children = Files.newDirectoryStream(local.path())) {
-            for (Path child : children) {
-                entry(importer, child, path, there);
+        try (LocalDirectory directory = new LocalDirectory(local)) {
+            for (Path child : directory.children()) {
+                entry(importer, directory, child, path, there);
             }
         } catch (IOException | DirectoryIteratorException unreadable) {
             tally.fail(ErrorReporter.sentence(unreadable));
@@ -229,13 +227,14 @@ public final class ImportRun {
         return there;
     }
 
-    private void entry(Importer importer, Path child, MetroonPath parent, Map<Octets, Stat> there) {
+    private void entry(
+            Importer importer, LocalDirectory directory, Path child, MetroonPath parent, Map<Octets, Stat> there) {
         if (LocalPaths.name(child).equals(RESERVED)) {
             tally.skip(child.toString());
             return;
         }
         try {
-            LocalEntry local = LocalEntry.read(child, owners, LinkOption.NOFOLLOW_LINKS);
+            LocalEntry local = directory.read(child, owners);
             MetroonPath path = parent.resolve(LocalPaths.name(child));
             if (local.type() == EntryType.DIRECTORY) {
                 directory(importer, local, path, earlier(there, path, local.type()));
@@ -360,6 +359,7 @@ public final class ImportRun {
     private boolean withoutContent(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
             throws IOException {
         Octets target = local.type() == EntryType.SYMLINK ? LocalPaths.linkTarget(local.path()) : null;
+        local.content().requireSameFile();
         long device = local.isDevice() ? local.device() : 0;
         if (there != null
                 && isSame(local, attributes, there)

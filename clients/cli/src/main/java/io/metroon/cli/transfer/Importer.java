@@ -91,7 +91,8 @@ final class Importer {
         int mode = Objects.requireNonNull(all.mode());
         PosixAcl access = PosixAcl.ofMode(mode);
         boolean readable = LibC.missing().isEmpty();
-        for (Octets name : readable ? LibC.xattrNames(local.path()) : List.<Octets>of()) {
+        List<Octets> xattrs = readable ? LibC.xattrNames(local.path()) : List.of();
+        for (Octets name : xattrs) {
             String text = name.toString();
             if (text.equals(Use.ACCESS.inLinux)) {
                 access = acl(local, name);
@@ -104,6 +105,9 @@ final class Importer {
             } else if (!text.equals("security.selinux")) {
                 tally.leaveOutXattr(local.path() + ": " + text);
             }
+        }
+        if (!xattrs.isEmpty()) {
+            local.content().requireSameFile();
         }
         if (local.type() == EntryType.SYMLINK) {
             return copy; // its permissions are always 0777

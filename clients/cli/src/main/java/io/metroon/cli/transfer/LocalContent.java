@@ -1,6 +1,7 @@
 package io.metroon.cli.transfer;
 
 import io.metroon.client.ContentSource;
+import io.metroon.client.EntryType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -19,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param key the {@linkplain BasicFileAttributes#fileKey identity} of the file
  */
-record LocalContent(Path path, @Nullable Object key, long size, FileTime mtime) implements ContentSource {
+record LocalContent(Path path, EntryType type, @Nullable Object key, long size, FileTime mtime)
+        implements ContentSource {
     /**
      * Reports the file if it has changed since its attributes were read. Its copy still gets the mtime from before the change, so a
      * continued run does not keep it.
@@ -33,7 +35,7 @@ record LocalContent(Path path, @Nullable Object key, long size, FileTime mtime) 
     private boolean isUnchanged() {
         try {
             BasicFileAttributes now = now();
-            return equals(new LocalContent(path, now.fileKey(), now.size(), now.lastModifiedTime()));
+            return equals(new LocalContent(path, type, now.fileKey(), now.size(), now.lastModifiedTime()));
         } catch (IOException gone) {
             return false;
         }
@@ -43,11 +45,25 @@ record LocalContent(Path path, @Nullable Object key, long size, FileTime mtime) 
         return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }
 
-    private void requireSameFile() throws IOException {
-        BasicFileAttributes now = now();
-        if (!now.isRegularFile() || !Objects.equals(key, now.fileKey())) {
+    /** Fails if the path leads to another file now. */
+    void requireSameFile() throws IOException {
+        require(now());
+    }
+
+    /** Fails if these are the attributes of another file. That may have got the number of this one, so the kind counts too. */
+    void require(BasicFileAttributes found) throws IOException {
+        if (!Objects.equals(key, found.fileKey()) || !isOfType(found)) {
             throw new FileSystemException(path.toString(), null, "was replaced by another file");
         }
+    }
+
+    private boolean isOfType(BasicFileAttributes found) {
+        return switch (type) {
+            case FILE -> found.isRegularFile();
+            case DIRECTORY -> found.isDirectory();
+            case SYMLINK -> found.isSymbolicLink();
+            default -> found.isOther();
+        };
     }
 
     FileChannel channel() throws IOException {

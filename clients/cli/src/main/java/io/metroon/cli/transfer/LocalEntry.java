@@ -20,7 +20,7 @@ import java.util.Objects;
  * @param links number of names (hard links)
  * @param id the same for all names of a file
  * @param device as in the namespace
- * @param content of a regular file
+ * @param content which file it is, and the bytes of a regular one
  */
 record LocalEntry(
         Path path,
@@ -54,6 +54,10 @@ record LocalEntry(
      */
     static LocalEntry read(Path path, OwnerNames owners, LinkOption... follow) throws IOException {
         Map<String, Object> stat = Files.readAttributes(path, WANTED, follow);
+        // Only a look inside mounts an automount point, which then is another directory.
+        if (type(value(stat, "mode", Integer.class)) == EntryType.DIRECTORY && Files.exists(path.resolve("."))) {
+            stat = Files.readAttributes(path, WANTED, follow);
+        }
         int mode = value(stat, "mode", Integer.class);
         long size = value(stat, "size", Long.class);
         FileTime mtime = value(stat, "lastModifiedTime", FileTime.class);
@@ -71,7 +75,7 @@ record LocalEntry(
                 value(stat, "nlink", Integer.class),
                 new Id(value(stat, "dev", Long.class), value(stat, "ino", Long.class)),
                 deviceOfLinux(value(stat, "rdev", Long.class)),
-                new LocalContent(path, stat.get("fileKey"), size, mtime));
+                new LocalContent(path, type(mode), stat.get("fileKey"), size, mtime));
     }
 
     private static <T> T value(Map<String, Object> stat, String name, Class<T> type) {
