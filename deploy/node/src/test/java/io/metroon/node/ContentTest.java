@@ -24,6 +24,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
@@ -272,10 +273,12 @@ class ContentTest {
 
         assertThat(get(2, "/f")).isEqualTo(bytes(CHUNK + 7));
         assertThat(get(3, "/f")).isEqualTo(bytes(CHUNK + 7));
-        for (Path file : chunks(2)) {
-            assertThat(Files.readAllBytes(file))
-                    .isEqualTo(Files.readAllBytes(Path.of(file.toString().replace("node-2", "node-1"))));
-        }
+        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(() -> {
+            for (Path file : chunks(2)) {
+                assertThat(Files.readAllBytes(file))
+                        .isEqualTo(Files.readAllBytes(Path.of(file.toString().replace("node-2", "node-1"))));
+            }
+        });
         awaitChunks(2, 3);
     }
 

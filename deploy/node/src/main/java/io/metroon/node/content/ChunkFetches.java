@@ -97,7 +97,7 @@ final class ChunkFetches {
      * Fetches a chunk. Fails as MISSING only when every member said that it has no intact copy, and as UNAVAILABLE when
      * one that may have it did not answer.
      *
-     * @param store stores the bytes before the fetch completes, and returns them. Only a repair fails with it
+     * @param store stores the bytes, and returns them. Only a repair waits for it, and fails with it
      */
     Future<byte[]> fetch(Chunk chunk, Members from, Function<byte[], Future<byte[]>> store) {
         synchronized (unstored) {
@@ -118,13 +118,20 @@ final class ChunkFetches {
                         new ContentStoreException(Kind.UNAVAILABLE, "too many chunks are being fetched already", full)))
                 .compose(granted -> new Fetch(chunk, from)
                         .start()
-                        .compose(bytes -> mode == Mode.REPAIR
-                                ? store.apply(bytes)
-                                : store.apply(bytes).otherwise(refusal -> keepOnHeap(chunk, bytes)))
+                        .compose(bytes ->
+                                mode == Mode.REPAIR ? store.apply(bytes) : serveAndStore(chunk, bytes, promise, store))
                         .onComplete(done -> budget.release(heapBytes)))
                 .onComplete(done -> underWay.remove(chunk))
-                .onComplete(promise);
+                .onComplete(promise::tryComplete, promise::tryFail);
         return promise.future();
+    }
+
+    /** Until the chunk is stored, it keeps its budget and its place in {@link #underWay}, from where it serves further reads. */
+    private Future<byte[]> serveAndStore(
+            Chunk chunk, byte[] bytes, Promise<byte[]> readers, Function<byte[], Future<byte[]>> store) {
+        Future<byte[]> stored = store.apply(bytes).otherwise(refusal -> keepOnHeap(chunk, bytes));
+        readers.complete(bytes);
+        return stored;
     }
 
     private byte[] keepOnHeap(Chunk chunk, byte[] bytes) {

@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores chunks on the disks of each node. A put completes when a majority of the voters has the chunk on disk. The
  * other members get it too, and fetch what they missed: see {@link ChunkRepair}. A read of a chunk that is missing or damaged
- * here fetches it from another node and stores it. Thread-safe.
+ * here fetches it from another node, and doesn't wait until it is stored. Thread-safe.
  */
 final class EmbeddedContentStore implements ContentStore {
     /** Chunks that are fetched for repairs at a time. */

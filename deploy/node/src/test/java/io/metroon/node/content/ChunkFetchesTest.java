@@ -18,6 +18,7 @@ import io.vertx.junit5.VertxExtension;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
@@ -114,6 +115,26 @@ class ChunkFetchesTest {
             read.accept(1);
             return sent.get() == 4;
         });
+    }
+
+    @Test
+    void aRead_doesNotWaitForTheDisk_andItsChunkServesTheNextReadsMeanwhile(Vertx vertx) throws Exception {
+        members = new Members(List.of(SECOND), List.of(), true);
+        ChunkFetches fetches = new ChunkFetches(vertx, this::get, 0, ChunkFetches.Mode.READ);
+        Chunk chunk = new Chunk(Hashes.of(BYTES), Chunk.BYTES_MAX, 1);
+        Promise<byte[]> stored = Promise.promise();
+
+        assertThat(fetches.fetch(chunk, members, bytes -> stored.future()).await(10, TimeUnit.SECONDS))
+                .isEqualTo(BYTES);
+        ofSecond = Future.failedFuture(none());
+        assertThat(fetches.fetch(chunk, members, bytes -> stored.future()).result())
+                .isEqualTo(BYTES);
+
+        ofSecond = Future.succeededFuture(BYTES);
+        Future<byte[]> beyondTheBudget = fetch(fetches);
+        assertThat(beyondTheBudget.isComplete()).isFalse();
+        stored.complete(BYTES);
+        assertThat(beyondTheBudget.await(10, TimeUnit.SECONDS)).isEqualTo(BYTES);
     }
 
     @Test
