@@ -25,6 +25,8 @@ final class HealthReports {
     /** Ticks for which a report counts. A node without a report for that long is assumed to have space. */
     private static final int FRESH_TICKS = 3 * INTERVAL_TICKS;
 
+    private static final int RESTART_TICKS = 60 * INTERVAL_TICKS;
+
     /** At rest, reports go with the heartbeats. One that doesn't come holds a report back for no longer than this. */
     private static final int LATE_TICKS = INTERVAL_TICKS / 2;
 
@@ -122,9 +124,11 @@ final class HealthReports {
 
     /** Whether a node recently reported that it is able to lead. */
     boolean mayLead(int node) {
-        return fresh(node)
-                .filter(report -> report.room() == DiskSpace.AMPLE && !report.quarantined())
-                .isPresent();
+        return fresh(node).filter(HealthReports::isFit).isPresent();
+    }
+
+    private static boolean isFit(HealthReport report) {
+        return report.room() == DiskSpace.AMPLE && !report.quarantined();
     }
 
     /** Whether a node recently reported that its state is in order, and that it isn't fetching one. */
@@ -151,12 +155,13 @@ final class HealthReports {
         return room == DiskSpace.AMPLE;
     }
 
-    /** Right after the start, the first report of another node may still come. */
+    /** A silent node counts by its last report, for as long as a restart takes. */
     private boolean mayTakeOver(int node) {
         if (node == self) {
             return !shouldNotLead();
         }
-        return isHeard(node) ? mayLead(node) : now < FRESH_TICKS;
+        Heard last = heard.get(node);
+        return last == null ? now < RESTART_TICKS : now - last.tick() < RESTART_TICKS && isFit(last.report());
     }
 
     private DiskSpace roomOf(int node) {

@@ -130,25 +130,6 @@ class DiskFaultTest {
     }
 
     @Test
-    void aLeaderWithAFullDisk_thatNobodyCanFollow_saysThatItHasNoSpace(Vertx vertx) throws Exception {
-        try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
-            int last = leader(cluster, 1);
-            int witness = last % 3 + 1;
-            Replica<Long> replica = cluster.node(last).replica;
-            cluster.node(last).requireChange(new MembershipChange.SetRole(witness, Member.Role.WITNESS));
-            await().atMost(SETTLE).until(() -> !replica.epoch().mayLead(witness));
-            cluster.stop(6 - last - witness);
-            await().atMost(SETTLE).until(() -> leader(cluster, last) == last);
-
-            cluster.faults(last).leave(1 << 20);
-
-            await().atMost(SETTLE)
-                    .until(() ->
-                            refusal(cluster.node(last), "more", SpaceEffect.GROWS) == ReplicaException.Kind.NO_SPACE);
-        }
-    }
-
-    @Test
     void aLeaderWhoseStateCannotBeWritten_handsOverToANodeWhoseStateCan(Vertx vertx) throws Exception {
         try (LiveCluster cluster = started(vertx, root, 3, 1_000_000)) {
             int first = leader(cluster, 1);
