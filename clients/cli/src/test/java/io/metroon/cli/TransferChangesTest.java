@@ -173,6 +173,24 @@ class TransferChangesTest {
         assertThat(fs.exists("/in/medium")).isFalse();
     }
 
+    /** Links in /proc lead elsewhere than their text says, as that to the root of a container does. */
+    @Test
+    void import_ofALinkInProc_readsWhatItLeadsTo() throws Exception {
+        Process inside =
+                new ProcessBuilder("sleep", "60").directory(source.toFile()).start();
+        try {
+            Files.delete(source);
+            Path link = Path.of("/proc/" + inside.pid() + "/cwd");
+            Files.createFile(Files.createDirectory(Files.readSymbolicLink(link)).resolve("other"));
+
+            done("import", link, "/in");
+        } finally {
+            inside.destroy();
+        }
+
+        assertThat(fs.exists("/in/other")).isFalse();
+    }
+
     /** A continued run lists each directory of the target between its look at the local one and the copy. */
     @ParameterizedTest
     @ValueSource(strings = {"outer/inner", "outer"})

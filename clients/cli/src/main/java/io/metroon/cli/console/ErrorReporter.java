@@ -142,7 +142,11 @@ public final class ErrorReporter implements IParameterExceptionHandler, IExecuti
         return failure.getMessage() == null ? failure.getClass().getSimpleName() : failure.getMessage();
     }
 
-    private static String reason(FileSystemException failure) {
+    /** What went wrong with a local file, without its name. */
+    public static String reason(FileSystemException failure) {
+        if (failure.getReason() != null) {
+            return failure.getReason();
+        }
         if (failure instanceof NoSuchFileException) {
             return "no such file or directory";
         }

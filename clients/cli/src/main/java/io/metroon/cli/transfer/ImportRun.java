@@ -20,6 +20,7 @@ import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -112,7 +113,7 @@ public final class ImportRun {
      * @throws IOException if {@code source} itself can't be read; failures below it are counted
      */
     void run(Path source, MetroonPath target) throws IOException {
-        LocalEntry top = LocalEntry.read(Files.isSymbolicLink(source) ? source.toRealPath() : source, owners);
+        LocalEntry top = LocalEntry.read(Files.isSymbolicLink(source) ? real(source) : source, owners);
         if (top.type() != EntryType.DIRECTORY) {
             throw new IOException(source + ": not a directory");
         }
@@ -123,8 +124,22 @@ public final class ImportRun {
         }
     }
 
+    /** The path without symlinks, if it has one: a link in /proc, such as that to a container's root, leads elsewhere than its text says. */
+    private static Path real(Path path) throws IOException {
+        Path absolute = path.toAbsolutePath().resolve(".");
+        try {
+            Path real = path.toRealPath();
+            return Files.isSameFile(real, path) ? real : absolute;
+        } catch (NoSuchFileException onlyThere) {
+            if (!Files.exists(path)) {
+                throw onlyThere;
+            }
+            return absolute;
+        }
+    }
+
     private void copy(LocalEntry top, MetroonPath target) throws IOException {
-        Stat claimed = claim(LocalPaths.octets(top.path().toRealPath()), target);
+        Stat claimed = claim(LocalPaths.octets(real(top.path())), target);
         changed = true;
         Importer importer = Importer.of(client.blocking(), claimed, tally, owners);
         Attributes attributes = importer.attributes(top);

@@ -91,8 +91,7 @@ final class Importer {
         int mode = Objects.requireNonNull(all.mode());
         PosixAcl access = PosixAcl.ofMode(mode);
         boolean readable = LibC.missing().isEmpty();
-        List<Octets> xattrs = readable ? LibC.xattrNames(local.path()) : List.of();
-        for (Octets name : xattrs) {
+        for (Octets name : readable ? LibC.xattrNames(local.path()) : List.<Octets>of()) {
             String text = name.toString();
             if (text.equals(Use.ACCESS.inLinux)) {
                 access = acl(local, name);
@@ -106,9 +105,7 @@ final class Importer {
                 tally.leaveOutXattr(local.path() + ": " + text);
             }
         }
-        if (!xattrs.isEmpty()) {
-            local.content().requireSameFile();
-        }
+        local.content().requireSameFile();
         if (local.type() == EntryType.SYMLINK) {
             return copy; // its permissions are always 0777
         }

@@ -1,18 +1,23 @@
 package io.metroon.cli.transfer;
 
+import io.metroon.cli.console.ErrorReporter;
 import io.metroon.client.ContentSource;
 import io.metroon.client.EntryType;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.DirectoryStream;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.SecureDirectoryStream;
+import java.nio.file.attribute.BasicFileAttributeView;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.FileTime;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -66,16 +71,45 @@ record LocalContent(Path path, EntryType type, @Nullable Object key, long size, 
         };
     }
 
+    /** The checks and the open go through one open directory. By the path, each could lead to another. */
     FileChannel channel() throws IOException {
-        requireSameFile(); // to open a FIFO in its place would wait for a writer
-        FileChannel channel = FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
-        try {
-            requireSameFile();
-            return channel;
-        } catch (IOException replaced) {
-            channel.close();
-            throw replaced;
+        // Without the dot, a FIFO in place of the directory would wait for a writer.
+        try (DirectoryStream<Path> directory = Files.newDirectoryStream(path.resolveSibling("."))) {
+            requireIn(directory); // and so would one in place of the file
+            FileChannel channel = directory instanceof SecureDirectoryStream<Path> secure
+                    ? (FileChannel) secure.newByteChannel(path.getFileName(), Set.of(LinkOption.NOFOLLOW_LINKS))
+                    : FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
+            try {
+                requireIn(directory);
+                return channel;
+            } catch (IOException replaced) {
+                channel.close();
+                throw replaced;
+            }
+        } catch (FileSystemException failure) {
+            throw withPath(failure);
         }
+    }
+
+    /** Fails unless an open directory has this file under its name. Where the system can't tell, the path decides. */
+    void requireIn(DirectoryStream<Path> directory) throws IOException {
+        try {
+            require(
+                    directory instanceof SecureDirectoryStream<Path> secure
+                            ? secure.getFileAttributeView(
+                                            path.getFileName(), BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
+                                    .readAttributes()
+                            : now());
+        } catch (FileSystemException failure) {
+            throw withPath(failure);
+        }
+    }
+
+    /** An open directory names only the last part of the path. */
+    private IOException withPath(FileSystemException failure) {
+        IOException named = new FileSystemException(path.toString(), null, ErrorReporter.reason(failure));
+        named.initCause(failure);
+        return named;
     }
 
     byte[] bytes() throws IOException {

@@ -42,12 +42,7 @@ final class LocalDirectory implements Closeable {
     /** Reads the attributes of one of the {@link #children}. */
     LocalEntry read(Path child, OwnerNames owners) throws IOException {
         LocalEntry entry = LocalEntry.read(child, owners, LinkOption.NOFOLLOW_LINKS);
-        if (stream instanceof SecureDirectoryStream<Path> secure) {
-            entry.content()
-                    .require(secure.getFileAttributeView(
-                                    child.getFileName(), BasicFileAttributeView.class, LinkOption.NOFOLLOW_LINKS)
-                            .readAttributes());
-        }
+        entry.content().requireIn(stream);
         return entry;
     }
 

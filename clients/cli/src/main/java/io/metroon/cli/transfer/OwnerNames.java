@@ -2,10 +2,11 @@ package io.metroon.cli.transfer;
 
 import io.metroon.fuse.linux.LocalIds;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFileAttributes;
+import java.security.Principal;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -15,21 +16,11 @@ final class OwnerNames {
     private final Map<Integer, String> groups = new HashMap<>();
 
     String user(int id, Path example) throws IOException {
-        String known = users.get(id);
-        if (known == null) {
-            known = posix(example).owner().getName();
-            users.put(id, known);
-        }
-        return known;
+        return name(users, id, example, "uid", "owner");
     }
 
     String group(int id, Path example) throws IOException {
-        String known = groups.get(id);
-        if (known == null) {
-            known = posix(example).group().getName();
-            groups.put(id, known);
-        }
-        return known;
+        return name(groups, id, example, "gid", "group");
     }
 
     /** The name of a user or group that an access control list has. */
@@ -37,7 +28,19 @@ final class OwnerNames {
         return (user ? users : groups).computeIfAbsent(id, unknown -> LocalIds.name(user, id));
     }
 
-    private static PosixFileAttributes posix(Path example) throws IOException {
-        return Files.readAttributes(example, PosixFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+    /** Reads id and name at once, since another file may have replaced the example. */
+    private static String name(Map<Integer, String> known, int id, Path example, String idKey, String nameKey)
+            throws IOException {
+        String name = known.get(id);
+        if (name == null) {
+            Map<String, Object> found =
+                    Files.readAttributes(example, "unix:" + idKey + "," + nameKey, LinkOption.NOFOLLOW_LINKS);
+            if (!Integer.valueOf(id).equals(found.get(idKey)) || !(found.get(nameKey) instanceof Principal principal)) {
+                throw new FileSystemException(example.toString(), null, "got another " + nameKey + " meanwhile");
+            }
+            name = principal.getName();
+            known.put(id, name);
+        }
+        return name;
     }
 }

@@ -1,13 +1,20 @@
 package io.metroon.cli.transfer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.HashSet;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -40,6 +47,47 @@ class LocalContentTest {
 
             assertThat(in).hasContent("first");
         }
+    }
+
+    @Test
+    void aPathThatLeadsToAnotherFileNowAndThen_neverGivesItsBytes() throws Exception {
+        Files.writeString(Files.createDirectory(directory.resolve("own")).resolve("f"), "own");
+        Files.writeString(Files.createDirectory(directory.resolve("foreign")).resolve("f"), "secret");
+        Path link = Files.createSymbolicLink(directory.resolve("link"), Path.of("own"));
+        LocalContent content =
+                LocalEntry.read(link.resolve("f"), new OwnerNames()).content();
+        FutureTask<Void> swaps = new FutureTask<>(() -> {
+            for (int i = 1; i <= 20_000; i++) {
+                Path next =
+                        Files.createSymbolicLink(directory.resolve("next"), Path.of(i % 2 == 0 ? "own" : "foreign"));
+                Files.move(next, link, StandardCopyOption.ATOMIC_MOVE);
+            }
+            return null;
+        });
+        Set<String> read = new HashSet<>();
+
+        new Thread(swaps).start();
+        while (!swaps.isDone()) {
+            try {
+                read.add(new String(content.bytes(), StandardCharsets.UTF_8));
+            } catch (FileSystemException replaced) {
+                assertThat(replaced.getFile()).isEqualTo(content.path().toString());
+            }
+        }
+
+        swaps.get();
+        assertThat(read).doesNotContain("secret");
+        assertThat(content.bytes()).asString().isEqualTo("own");
+    }
+
+    /** The name would count for all later files with that id. */
+    @Test
+    void theOwnerOfAFileThatHasTakenTheName_isNotTakenForThatOfTheFirst() throws IOException {
+        int uid = (Integer) Files.getAttribute(directory, "unix:uid");
+        int gid = (Integer) Files.getAttribute(directory, "unix:gid");
+
+        assertThatThrownBy(() -> new OwnerNames().user(uid + 1, directory)).isInstanceOf(FileSystemException.class);
+        assertThatThrownBy(() -> new OwnerNames().group(gid + 1, directory)).isInstanceOf(FileSystemException.class);
     }
 
     @Test
