@@ -159,7 +159,7 @@ public final class FairQueue {
 
         /**
          * Waits until a user's request may be served. Completed already if there is no need to wait; otherwise completes on the
-         * request's event loop, or never if the ticket ends before.
+         * request's event loop, and fails if the ticket ends before.
          *
          * @param name of the user, or the address of a client without one
          */
@@ -256,6 +256,7 @@ public final class FairQueue {
                 } else if (mine != null && was == State.WAITING) {
                     mine.waiting.remove(this);
                     waiting--;
+                    context.runOnContext(left -> granted.tryFail(HttpErrors.unavailable("the client has left")));
                 }
             }
         }

@@ -16,6 +16,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpHeaders;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.junit5.VertxExtension;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -87,6 +88,24 @@ final class FairQueueTest {
         });
 
         assertThat(turn.failed()).isTrue();
+    }
+
+    /** Whatever waits for its turn would stay in memory, with HTTP/2 for as long as the connection. */
+    @Test
+    void aRequestWhoseClientLeavesWhileItWaits_fails() {
+        Future<Void> turn = atOnce(() -> {
+            send("interactive");
+            send("greedy", SERVED_MAX);
+            FairQueue.Ticket ticket = queue.ticket(false);
+            Future<Void> waits = ticket.enqueue("greedy");
+            ticket.end();
+            return waits;
+        });
+
+        assertThat(turn.toCompletionStage())
+                .failsWithin(Duration.ofSeconds(20))
+                .withThrowableThat()
+                .withMessageContaining("has left");
     }
 
     @Test
