@@ -193,12 +193,13 @@ public final class OpenFile implements AutoCloseable {
         try {
             return offset >= SIZE_MAX ? 0 : unfenced(() -> reader.read(path(), offset, into));
         } catch (RefusedException refused) {
-            if (handle == null && refused.is(ErrorCode.ESTALE) && disk.readCopy(offset, into, true)) {
+            boolean outOfReach = refused.is(ErrorCode.ESTALE) || (lasting && refused.is(ErrorCode.EACCES));
+            if (handle == null && outOfReach && disk.readCopy(offset, into, true)) {
                 return into.position() - before;
             }
             synchronized (calls.monitor) {
                 ByteBuffer last = lasting && handle == null ? file.lastWhole() : null;
-                if (last == null || !Waits.isRefusal(refused, ErrorCode.ESTALE)) {
+                if (last == null || !outOfReach) {
                     throw refused;
                 }
                 int start = (int) Math.min(offset, last.remaining());

@@ -855,6 +855,25 @@ class OpenFilesTest {
     }
 
     @Test
+    void lastingOpen_ofASmallFile_outlivesTheRightToReadIt() {
+        direct.putContent(A, "text");
+        direct.setAttributes(A, Attributes.NONE.mode(0644));
+        direct.accounts().addUser("root", List.of(), "a long password");
+        MetroonClient.Builder builder = MetroonClient.builder().endpoints(node.url());
+        try (MetroonClient root = builder.user("root", "a long password").build()) {
+            root.blocking().accounts().addUser("ada", List.of(), "a long password");
+            try (MetroonClient ada = builder.user("ada", "a long password").build();
+                    OpenFiles own = over(ada);
+                    OpenFile file = own.openLasting(A, 4)) {
+                root.blocking().setAttributes(A, Attributes.NONE.mode(0600));
+                own.invalidateAll();
+
+                assertThat(read(file)).isEqualTo("text");
+            }
+        }
+    }
+
+    @Test
     void lastingOpen_keepsItsBytes_whenAFileOfTheSameSizeIsRead() {
         int size = 200_000;
         direct.putContent(A, "a".repeat(size));
