@@ -698,6 +698,24 @@ class MountCallsTest {
     }
 
     @Test
+    void aProgramThatLeaksHalfReadDirectories_getsEnfile_beforeTheirNamesFillTheHeap() {
+        IntStream.range(0, 40).forEach(i -> rest.createFile("/" + "n".repeat(250) + i));
+        try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {
+            ModelKernel reader = readerWithRoom(files, 0);
+            long first = reader.openDirectory(ROOT, "");
+            reader.readDirectory(first, 0, 1);
+
+            assertThatThrownBy(() -> IntStream.range(0, 500)
+                            .forEach(i -> reader.readDirectory(reader.openDirectory(ROOT, ""), 0, 1)))
+                    .hasMessage("ENFILE");
+
+            assertThat(reader.readDirectory(first, 41, 9)).hasSize(1);
+            assertThat(reader.readDirectory(first, 42, 9)).isEmpty();
+            assertThat(reader.list(ROOT, "")).hasSizeGreaterThan(30);
+        }
+    }
+
+    @Test
     void aSeekBeyondTheKeptPages_isRightOrFails() {
         List.of("/a", "/b", "/c").forEach(rest::createFile);
         try (OpenFiles files = OpenFiles.over(node.client(), OpenFiles.Settings.of("unused"))) {

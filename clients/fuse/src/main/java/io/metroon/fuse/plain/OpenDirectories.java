@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
  * ESTALE if the names before them are no longer the same.
  *
  * <p>A listing from the cache is one page, however long. So beyond that bound, a large directory is read from the cluster, and beyond twice the
- * bound in short pages.
+ * bound in short pages. Beyond four times the bound, no further listing begins: ENFILE.
  *
  * <p>For the next process, it records the names of its last reply. That one goes on as if it had dropped all names before them.
  *
@@ -56,6 +56,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
     static final int READ_AND_SEARCH = 5;
     private static final int ITEM_BYTES = 88;
     private static final int TYPE_SHIFT = 12;
+
+    /** So that a small heap still has room for some listings. */
+    private static final long OVERDRAFT_BYTES_MIN = 1 << 20;
 
     /** A listing that begins within this time after its open needs no second confirmation. */
     private static final long CONFIRMED_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
@@ -363,6 +366,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
 
         private void begin(Guard guard) {
             clear();
+            if (-freeBytes.get() > Math.max(3 * bytesMax, OVERDRAFT_BYTES_MIN)) {
+                throw Errno.ENFILE.exception();
+            }
             // Reserved first, since many readers may begin at once.
             int names = cache.childCount(directory);
             long bytes = (long) ITEM_BYTES * names;
