@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class Connection {
     final long openedNanos = System.nanoTime();
+    final InetSocketAddress address;
 
     private final SocketChannel channel;
     private final Selector selector;
@@ -29,7 +30,8 @@ final class Connection {
     private @Nullable TlsRecords tls;
 
     /** Not connected yet. */
-    Connection() throws IOException {
+    Connection(InetSocketAddress address) throws IOException {
+        this.address = address;
         channel = SocketChannel.open();
         try {
             channel.setOption(StandardSocketOptions.TCP_NODELAY, true).configureBlocking(false);
@@ -41,7 +43,7 @@ final class Connection {
         key = channel.register(selector, 0);
     }
 
-    void connect(InetSocketAddress address, long deadlineNanos) throws IOException {
+    void connect(long deadlineNanos) throws IOException {
         channel.connect(address);
         while (!channel.finishConnect()) {
             awaitOrFail(SelectionKey.OP_CONNECT, deadlineNanos, "the connection timed out");

@@ -9,6 +9,8 @@ import java.net.UnknownHostException;
 import java.nio.channels.ClosedChannelException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -54,6 +56,8 @@ final class Connections {
     private int turns;
     private @Nullable Future<?> sweep;
     private boolean closed;
+    /** The address that has timed out last. A frozen node still accepts connections, so the next ones begin behind it. */
+    private volatile @Nullable InetAddress silent;
 
     private record Idle(Connection connection, long sinceNanos) {}
 
@@ -144,11 +148,19 @@ final class Connections {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         IOException first = null;
         InetSocketAddress hop = route.firstHop();
-        for (InetAddress address : names.resolve(hop.getHostString(), timeout)) {
+        List<InetAddress> addresses = new ArrayList<>(names.resolve(hop.getHostString(), timeout));
+        Collections.rotate(addresses, -1 - addresses.indexOf(silent));
+        for (InetAddress address : addresses) {
             try {
                 return open(new InetSocketAddress(address, hop.getPort()), deadlineNanos);
             } catch (IOException failed) {
                 first = first == null ? failed : first;
+                if (failed instanceof SocketTimeoutException) {
+                    silent = address;
+                }
+                if (System.nanoTime() - deadlineNanos >= 0) {
+                    break;
+                }
             }
         }
         throw first == null ? new UnknownHostException(hop.getHostString()) : first;
@@ -171,12 +183,11 @@ final class Connections {
     }
 
     private Connection open(InetSocketAddress address, long deadlineNanos) throws IOException {
-        Connection connection = new Connection();
+        Connection connection = new Connection(address);
         try {
             add(connection);
             long now = System.nanoTime();
-            connection.connect(
-                    address, now + Math.min(deadlineNanos - now, TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLIS_MAX)));
+            connection.connect(now + Math.min(deadlineNanos - now, TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLIS_MAX)));
             route.tunnel(connection, deadlineNanos);
             if (route.hasTls()) {
                 connection.secure(tls.engine(route.endpoint().getHost(), port(route.endpoint())), deadlineNanos);
@@ -200,8 +211,17 @@ final class Connections {
         connection.close();
     }
 
+    /** After a timeout of a request, with its connection if it had one. */
+    void timedOut(@Nullable Connection connection) {
+        if (connection != null) {
+            silent = connection.address.getAddress();
+        }
+        // If the node has moved or vanished, each of them would cost another timeout.
+        discardIdle(Duration.ZERO);
+    }
+
     /** Closes the connections that have been idle for so long. */
-    synchronized void discardIdle(Duration atLeast) {
+    private synchronized void discardIdle(Duration atLeast) {
         long now = System.nanoTime();
         while (!idle.isEmpty() && now - idle.getLast().sinceNanos >= atLeast.toNanos()) {
             discard(idle.removeLast().connection);

@@ -217,8 +217,7 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
             connections.discard(used);
         }
         if (failure instanceof SocketTimeoutException) {
-            // If the node has moved or vanished, each of them would cost another timeout.
-            connections.discardIdle(Duration.ZERO);
+            connections.timedOut(used);
         }
         connections.release(null);
         Throwable cause = Pending.cause(failure);

@@ -1,21 +1,57 @@
 package io.metroon.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConnectionsTest {
     @AutoClose("shutdownNow")
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+
+    /** The kernel accepts connections for a frozen process. */
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "https"})
+    void afterATimeout_theNextAddressOfTheHostIsTriedFirst(String scheme) throws IOException {
+        List<InetAddress> addresses = List.of(
+                InetAddress.getByName("127.0.0.2"),
+                InetAddress.getByName("127.0.0.3"),
+                InetAddress.getByName("127.0.0.4"));
+        try (ServerSocket frozen = new ServerSocket(0, 16, addresses.get(0));
+                ServerSocket second = new ServerSocket(frozen.getLocalPort(), 16, addresses.get(1));
+                ServerSocket third = new ServerSocket(frozen.getLocalPort(), 16, addresses.get(2))) {
+            URI endpoint = URI.create(scheme + "://nodes.invalid:" + frozen.getLocalPort());
+            Connections connections =
+                    new Connections(Route.direct(endpoint), 1, Tls.USUAL, (host, timeout) -> addresses, timer);
+
+            for (ServerSocket next : List.of(frozen, second, third)) {
+                RoundTrip trip = new RoundTrip(
+                        connections, HttpCall.get("/", Map.of()), Duration.ofMillis(200), CallingThread::serve);
+                assertThat(trip.start()).failsWithin(Duration.ofMinutes(1));
+                next.setSoTimeout(10_000);
+                try (Socket accepted = next.accept()) {
+                    assertThat(accepted.getInputStream().read()).isPositive();
+                }
+            }
+
+            frozen.setSoTimeout(1);
+            assertThatThrownBy(frozen::accept).as("a second attempt there").isInstanceOf(SocketTimeoutException.class);
+        }
+    }
 
     @Test
     void aConnectionThatIsAlwaysBusy_isGivenUpAtTheEndOfItsLife_soThatItsHostIsLookedUpAgain() throws IOException {
