@@ -122,11 +122,14 @@ final class Discovery {
         if (endpoints.known().contains(node)) {
             return CompletableFuture.completedFuture(true);
         }
+        if (!Endpoints.hasAddress(node)) {
+            return CompletableFuture.completedFuture(false);
+        }
         if ("https".equals(told.by.getScheme()) && !"https".equals(node.getScheme())) {
             // Past a proxy that ends TLS, login and content would go in the clear.
             return CompletableFuture.completedFuture(false);
         }
-        if (!LOOPBACK.matcher(String.valueOf(node.getHost())).matches()) {
+        if (!LOOPBACK.matcher(node.getHost()).matches()) {
             return CompletableFuture.completedFuture(true);
         }
         if (!isThisMachine(told.by)) {

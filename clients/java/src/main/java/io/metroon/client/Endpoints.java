@@ -73,10 +73,15 @@ final class Endpoints {
         URI uri = URI.create(url.contains("://") ? url : "http://" + url);
         boolean http = "http".equals(uri.getScheme()) || "https".equals(uri.getScheme());
         boolean bare = uri.getRawPath().isEmpty() || uri.getRawPath().equals("/");
-        if (!http || uri.getHost() == null || !bare) {
+        if (!http || !hasAddress(uri) || !bare) {
             throw new IllegalArgumentException("not an endpoint such as http://127.0.0.1:8420: " + url);
         }
         return URI.create(uri.getScheme() + "://" + uri.getRawAuthority());
+    }
+
+    /** A URI takes any number as its port, and has no host if the name has an underscore. */
+    static boolean hasAddress(URI uri) {
+        return uri.getHost() != null && uri.getPort() <= 0xFFFF;
     }
 
     /** The best endpoint now. If all of them are resting, the one that is available first. */

@@ -37,11 +37,11 @@ final class EventDelivery implements Flow.Subscription {
         return begun;
     }
 
-    /** Adds events. Completes when the subscriber has taken them. */
+    /** Adds events. Completes when the subscriber has taken them, or no more are wanted. */
     CompletableFuture<Void> add(Collection<WatchEvent> more) {
         CompletableFuture<Void> done;
         synchronized (this) {
-            if (cancelled || more.isEmpty()) {
+            if (cancelled || ended || more.isEmpty()) {
                 return CompletableFuture.completedFuture(null);
             }
             events.addAll(more);
@@ -55,18 +55,24 @@ final class EventDelivery implements Flow.Subscription {
 
     /** Ends the subscription after the events that were added, with a failure if there is one. */
     void end(@Nullable Throwable cause) {
+        CompletableFuture<Void> waiting;
+        Runnable action;
         synchronized (this) {
             ended = true;
             failure = cause;
+            waiting = taken;
+            action = stop;
         }
         begun.complete(null);
         run();
+        action.run();
+        waiting.complete(null);
     }
 
-    /** Has a cancel run this, in place of what was given before; at once if it is cancelled. */
+    /** Has a cancel or the end run this, in place of what was given before; at once if that is past. */
     void onCancel(Runnable action) {
         synchronized (this) {
-            if (!cancelled) {
+            if (!cancelled && !ended) {
                 stop = action;
                 return;
             }

@@ -60,11 +60,19 @@ record JsonReply(Supplier<JsonNode> document) implements ReplyBody {
     @Override
     public Problem problem() {
         JsonNode json = document.get();
-        boolean named = json.has("path") || json.has("pathBytes");
         return new Problem(
                 json.path("code").asText(null),
-                named ? StatJson.path(json, "path") : null,
+                pathIn(json),
                 json.path("detail").asText(json.path("title").asText(null)),
                 json.path("limit").asText());
+    }
+
+    /** The error of a proxy may have any text there. */
+    private static @Nullable MetroonPath pathIn(JsonNode problem) {
+        try {
+            return problem.has("path") || problem.has("pathBytes") ? StatJson.path(problem, "path") : null;
+        } catch (RefusedException | IllegalArgumentException foreign) {
+            return null;
+        }
     }
 }

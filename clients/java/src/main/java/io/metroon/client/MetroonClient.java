@@ -581,7 +581,7 @@ public final class MetroonClient implements AutoCloseable {
 
         /** Logs in with a token, as {@code metroon token create} prints it. */
         public Builder token(String text) {
-            login = Map.of("Authorization", "Bearer " + text);
+            login = Map.of("Authorization", "Bearer " + text.strip());
             return this;
         }
 

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change was sent, but no node replied in time: it took effect once or not at all. To find out, repeat the HTTP
  * request with the same idempotency key within 24 hours. It never takes effect twice. Calls that were sent together are
- * one request, {@code POST /v1/batch}, with one key.
+ * one request, {@code POST /v1/batch}, with one key. The answer for a key that the client has chosen can go earlier. So for a change that you
+ * want to repeat, {@linkplain MetroonClient#execute(Operation, String) choose the key}.
  */
 public final class OutcomeUnknownException extends MetroonException {
     private static final long serialVersionUID = 1L;

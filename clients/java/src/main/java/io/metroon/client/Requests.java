@@ -101,10 +101,20 @@ final class Requests {
         KeyedOperation first = changes.get(0);
         return first.hasCallersKey()
                 ? sender.send(call.withKey(first.key()), deadlineNanos)
+                        .thenApply(reply -> unlessExpired(reply, first.key()))
                 : once(
                         call,
                         key -> changes.forEach(change -> change.sendWith(key)),
                         keyed -> sender.send(keyed, deadlineNanos));
+    }
+
+    /** The caller may have used a numbered key before, so that its refusal doesn't mean that nothing has happened. */
+    private static HttpReply unlessExpired(HttpReply reply, String callersKey) {
+        if (reply.isKeyExpired()) {
+            throw new OutcomeUnknownException(
+                    callersKey, "the servers no longer have the answer for this key (EKEYEXPIRED)");
+        }
+        return reply;
     }
 
     /**
@@ -115,7 +125,13 @@ final class Requests {
      */
     private CompletableFuture<HttpReply> once(
             HttpCall call, Consumer<String> sentWith, Function<HttpCall, CompletableFuture<HttpReply>> exchange) {
-        IdempotencyKeys.Key key = keys.next();
+        IdempotencyKeys.Key key;
+        try {
+            key = keys.next();
+        } catch (RuntimeException ofListener) {
+            return CompletableFuture.failedFuture(
+                    new UnavailableException("the listener for lanes has failed: " + ofListener));
+        }
         sentWith.accept(key.text());
         return exchange.apply(call.withKey(key.text()))
                 .whenComplete((reply, failure) -> keys.end(key, reply, failure == null ? null : Pending.cause(failure)))

@@ -235,7 +235,7 @@ final class RetryingSender {
 
         private void attempt(java.net.URI endpoint, Duration timeout) {
             long began = nanoClock.getAsLong();
-            Pending.whenDone(exchange.start(endpoint, call, timeout), (reply, failure) -> {
+            Pending.whenDone(start(endpoint, timeout), (reply, failure) -> {
                 long took = nanoClock.getAsLong() - began;
                 // Timers have whole milliseconds. A stream lasts as long as its bytes need.
                 if (reply == null && took > timeout.toNanos() / 10 * 9) {
@@ -243,12 +243,27 @@ final class RetryingSender {
                 } else if (reply != null && reply.status() < 300 && this.timeout.isZero()) {
                     adaptive().answered(took);
                 }
-                if (reply != null) {
-                    answered(endpoint, reply);
-                } else {
-                    failed(endpoint, Pending.cause(Objects.requireNonNull(failure)));
+                try {
+                    if (reply != null) {
+                        answered(endpoint, reply);
+                    } else {
+                        failed(endpoint, Pending.cause(Objects.requireNonNull(failure)));
+                    }
+                } catch (RuntimeException unexpected) {
+                    maybeHappened = true;
+                    lastFailure = endpoint + ": " + unexpected;
+                    giveUp();
                 }
             });
+        }
+
+        /** Nobody would see an exception on the threads of the transport, and the call would never end. */
+        private CompletableFuture<HttpReply> start(java.net.URI endpoint, Duration timeout) {
+            try {
+                return exchange.start(endpoint, call, timeout);
+            } catch (RuntimeException unexpected) {
+                return CompletableFuture.failedFuture(unexpected);
+            }
         }
 
         private void answered(java.net.URI endpoint, HttpReply reply) {

@@ -7,6 +7,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClientResponse;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -23,19 +24,21 @@ final class VertxDrain {
     private final Transport.ByteSink sink;
     private final Context context = Objects.requireNonNull(Vertx.currentContext());
     private final Promise<Void> drained = Promise.promise();
+    private final IdleTimer timer;
     private Buffer collected = Buffer.buffer();
     private boolean busy;
     private boolean ended;
     private @Nullable Throwable lost;
 
-    private VertxDrain(HttpClientResponse response, Transport.ByteSink sink) {
+    private VertxDrain(HttpClientResponse response, Duration pauseMax, Transport.ByteSink sink) {
         this.response = response;
         this.sink = sink;
+        timer = new IdleTimer(pauseMax, this::stop);
     }
 
     /** Starts, and completes when the sink has taken everything. */
-    static Future<Void> start(HttpClientResponse response, Transport.ByteSink sink) {
-        VertxDrain drain = new VertxDrain(response, sink);
+    static Future<Void> start(HttpClientResponse response, Duration pauseMax, Transport.ByteSink sink) {
+        VertxDrain drain = new VertxDrain(response, pauseMax, sink);
         response.exceptionHandler(drain::lose);
         response.endHandler(end -> drain.end());
         response.handler(drain::collect);
@@ -44,6 +47,7 @@ final class VertxDrain {
     }
 
     private void collect(Buffer buffer) {
+        timer.moved();
         collected.appendBuffer(buffer);
         if (collected.length() >= ENOUGH_BYTES) {
             response.pause();
@@ -61,22 +65,23 @@ final class VertxDrain {
 
     private void end() {
         ended = true;
+        timer.cancel();
         advance();
     }
 
     /** From any thread. */
     private void stopSoon() {
         try {
-            context.runOnContext(here -> stop());
+            context.runOnContext(here -> stop(new IOException("no longer wanted")));
         } catch (RejectedExecutionException closed) {
             // The client has closed its connections.
         }
     }
 
-    private void stop() {
+    private void stop(Throwable cause) {
         // After the end, the connection may serve another request.
         if (!ended) {
-            lose(new IOException("no longer wanted"));
+            lose(cause);
             response.request().reset();
         }
     }
@@ -103,6 +108,7 @@ final class VertxDrain {
             busy = false;
             advance();
         } else {
+            timer.cancel();
             drained.tryFail(Pending.cause(failure)); // stays busy, so that the sink gets nothing more
             response.request().reset();
         }

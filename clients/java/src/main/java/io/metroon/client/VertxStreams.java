@@ -43,6 +43,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import javax.net.ssl.KeyManager;
 
 /** The uploads, downloads and watches of a {@link SocketTransport}, with the Vert.x client on one event loop. Thread-safe. */
@@ -190,8 +191,12 @@ final class VertxStreams {
                 return Future.failedFuture(unusable);
             }
         }
-        call.headers().forEach(options::putHeader);
-        return client.request(options);
+        try {
+            call.headers().forEach(options::putHeader);
+            return client.request(options);
+        } catch (IllegalArgumentException | IllegalStateException unsendable) {
+            return Future.failedFuture(unsendable);
+        }
     }
 
     /** Vert.x counts only bytes that arrive as activity, and would end a request that is still being sent. */
@@ -204,20 +209,25 @@ final class VertxStreams {
     }
 
     private static Future<HttpReply> whole(HttpClientResponse response, Duration idle) {
-        // Vert.x cancels the timer when the head arrives.
-        response.request().idleTimeout(Transport.millis(idle));
         Buffer body = Buffer.buffer();
         Promise<HttpReply> reply = Promise.promise();
+        Consumer<Throwable> abort = cause -> {
+            if (reply.tryFail(cause)) {
+                response.request().reset();
+            }
+        };
+        IdleTimer timer = new IdleTimer(idle, abort);
         response.exceptionHandler(reply::tryFail)
                 .handler(piece -> {
+                    timer.moved();
                     if (body.length() + piece.length() <= HttpReply.BODY_BYTES_MAX) {
                         body.appendBuffer(piece);
-                    } else if (reply.tryFail(HttpReply.TOO_LONG)) {
-                        response.request().reset();
+                    } else {
+                        abort.accept(new IOException(HttpReply.TOO_LONG));
                     }
                 })
                 .endHandler(end -> reply.tryComplete(reply(response, body.getBytes())));
-        return reply.future();
+        return reply.future().onComplete(done -> timer.cancel());
     }
 
     static boolean isOnEventLoop() {
@@ -284,10 +294,9 @@ final class VertxStreams {
     }
 
     private static Future<HttpReply> drain(HttpClientResponse response, Duration pause, ByteSink sink) {
-        response.request().idleTimeout(pause.toMillis());
         HttpReply head = reply(response, HttpCall.NO_BODY);
         sink.begin(head);
-        return VertxDrain.start(response, sink).map(end -> head);
+        return VertxDrain.start(response, pause, sink).map(end -> head);
     }
 
     /** See {@link Transport#upload}. */

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -317,18 +318,43 @@ class ClientRetryTest {
         assertThat(cluster.effects()).isEqualTo(2);
     }
 
-    @Test
-    void aCallersKeyWhoseReplyIsGone_leavesTheOutcomeUnknown() {
+    /** The second is such as {@link OutcomeUnknownException#key} gives. */
+    @ParameterizedTest
+    @ValueSource(strings = {"job-7", "session:1.a/0/17"})
+    void aCallersKeyWhoseReplyIsGone_leavesTheOutcomeUnknown(String key) {
         try (MetroonClient client = client(cluster.endpoints()).build()) {
             Operation create = Operation.Create.file(MetroonPath.of("/a"));
-            client.blocking().execute(create, "job-7");
-            cluster.dropReply("job-7");
+            client.blocking().execute(create, key);
+            cluster.dropReply(key);
 
-            assertThatThrownBy(() -> client.blocking().execute(create, "job-7"))
+            assertThatThrownBy(() -> client.blocking().execute(create, key))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("EKEYEXPIRED");
         }
         assertThat(cluster.effects()).isEqualTo(1);
+    }
+
+    @Test
+    void aListenerForLanesThatThrows_failsOnlyItsChange() {
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
+            AtomicBoolean fails = new AtomicBoolean();
+            client.onLanes((session, lanes) -> {
+                if (fails.get()) {
+                    throw new IllegalStateException("no room");
+                }
+            });
+
+            fails.set(true);
+            for (int i = 0; i < 5; i++) {
+                assertThat(client.createFile("/a"))
+                        .failsWithin(Duration.ofSeconds(20))
+                        .withThrowableThat()
+                        .withCauseInstanceOf(UnavailableException.class);
+            }
+            fails.set(false);
+
+            assertThat(client.createFile("/a")).succeedsWithin(Duration.ofSeconds(20));
+        }
     }
 
     @Test

@@ -51,6 +51,24 @@ class DiscoveryTest {
         }
     }
 
+    /** Compose and Swarm give such names, which nodes accept and {@link URI} doesn't. */
+    @Test
+    void aLeaderWithAnUnderscoreInItsName_isReachedThroughTheOthers() {
+        try (LoopbackCluster local = LoopbackCluster.start(2);
+                MetroonClient client = MetroonClient.builder()
+                        .endpoints(local.node(2).url())
+                        .timeout(Duration.ofMinutes(1))
+                        .build()) {
+            local.node(1).announce("metroon_1.invalid:8420");
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
+                client.blocking().stat("/");
+                return !client.discoveredNodes().isEmpty();
+            });
+
+            assertThat(client.createFile("/a")).succeedsWithin(Duration.ofMinutes(1));
+        }
+    }
+
     @Test
     void aNodeThatMissedItsCheck_isAskedAgainWhenTheKnownOneFails() {
         try (LoopbackCluster local = LoopbackCluster.start(2);

@@ -65,6 +65,11 @@ class LoginTest {
         requireRefused(client(quick).token("metroon_1_x"), "Bearer metroon_1_x");
     }
 
+    @Test
+    void aToken_mayEndWithTheLineBreakOfItsFile() {
+        requireRefused(client(false).timeout(Duration.ofSeconds(20)).token("metroon_1_x\n"), "Bearer metroon_1_x");
+    }
+
     /** One client for each server, since its search for other nodes can arrive at any time. */
     private void requireRefused(MetroonClient.Builder builder, String authorization) {
         try (MetroonClient client = builder.build()) {

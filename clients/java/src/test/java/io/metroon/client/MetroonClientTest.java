@@ -382,6 +382,8 @@ class MetroonClientTest {
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> MetroonClient.builder().endpoints("ftp://x"))
                 .isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> MetroonClient.builder().endpoints("127.0.0.1:84200"))
+                .hasMessageContaining("84200");
         assertThatThrownBy(() -> MetroonClient.builder().endpoints(" , ")).isInstanceOf(IllegalArgumentException.class);
     }
 

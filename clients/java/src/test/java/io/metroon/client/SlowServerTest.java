@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpServerRequest;
+import io.vertx.core.http.HttpServerResponse;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -50,6 +51,12 @@ class SlowServerTest {
                         .actualPort());
     }
 
+    private RetryingSender senderTo(URI server) {
+        Endpoints endpoints = new Endpoints(List.of(server), Routing.LEADER);
+        Discovery none = new Discovery(transport, endpoints, System::nanoTime, false, Map.of());
+        return new RetryingSender(transport, endpoints, none, ATTEMPT, System::nanoTime);
+    }
+
     private static HttpCall put() {
         return new HttpCall("PUT", "/", Map.of(), HttpCall.NO_BODY, "key", HttpCall.Repeat.HARMLESS, null);
     }
@@ -58,9 +65,7 @@ class SlowServerTest {
     void answersThatTakeLongerThanAnAttempt_arrive() {
         URI server = serve(request -> vertx.setTimer(
                 3 * ATTEMPT.toMillis(), late -> request.response().end()));
-        Endpoints endpoints = new Endpoints(List.of(server), Routing.LEADER);
-        Discovery none = new Discovery(transport, endpoints, System::nanoTime, false, Map.of());
-        RetryingSender sender = new RetryingSender(transport, endpoints, none, ATTEMPT, System::nanoTime);
+        RetryingSender sender = senderTo(server);
 
         assertThat(sender.send(put(), sender.deadline(LONG)).join().status()).isEqualTo(200);
     }
@@ -110,6 +115,53 @@ class SlowServerTest {
                 : transport.download(server, HttpCall.get("/", Map.of()), idle, sink);
 
         assertThat(reply).failsWithin(LONG).withThrowableThat().withCauseInstanceOf(TransportFailure.class);
+    }
+
+    /** The timer of Vert.x goes on with the rest of its time, and so would allow ever shorter pauses. */
+    @Test
+    @Tag("full")
+    void aReplyWithManyPauses_mayLastLongerThanItsIdleTimeout() {
+        URI server = serve(request -> {
+            HttpServerResponse response = request.response().setStatusCode(503).setChunked(true);
+            response.write("{");
+            vertx.setPeriodic(3_000, id -> {
+                if (response.bytesWritten() < 4) {
+                    response.write(" ");
+                } else if (vertx.cancelTimer(id)) {
+                    response.end("}");
+                }
+            });
+        });
+        Download sink = new Download(Download.to(OutputStream.nullOutputStream(), Runnable::run));
+
+        assertThat(transport.download(server, HttpCall.get("/", Map.of()), Duration.ofSeconds(5), sink))
+                .succeedsWithin(LONG);
+    }
+
+    @Test
+    void aProxysErrorWithAForeignPath_isTriedAgain() {
+        AtomicLong requests = new AtomicLong();
+        URI server = serve(request -> request.response()
+                .setStatusCode(requests.incrementAndGet() == 1 ? 503 : 200)
+                .end("{\"path\":\"v1/batch\"}"));
+        RetryingSender sender = senderTo(server);
+
+        assertThat(sender.send(put(), sender.deadline(LONG)))
+                .succeedsWithin(LONG)
+                .extracting(HttpReply::status)
+                .isEqualTo(200);
+    }
+
+    @Test
+    void anUploadThatCannotBeEncoded_failsAsUnsent() {
+        RetryingSender sender = senderTo(serve(request -> request.response().end()));
+        HttpCall call = new HttpCall(
+                "PUT", "/", Map.of("Name", "two\nlines"), HttpCall.NO_BODY, "key", HttpCall.Repeat.HARMLESS, null);
+
+        assertThat(sender.upload(call, ATTEMPT, InputStream::nullInputStream, Runnable::run))
+                .failsWithin(LONG)
+                .withThrowableThat()
+                .withCauseInstanceOf(UnavailableException.class);
     }
 
     @ParameterizedTest

@@ -275,6 +275,26 @@ class TrustTest {
     }
 
     @Test
+    void aClosedClient_freesTheConnectionOfAnUnreadWatch_thoughItSharesItsConnections() {
+        CompletableFuture<Void> closed = new CompletableFuture<>();
+        HttpServer node = serve(ClientAuth.NONE, request -> {
+            request.connection().closeHandler(closed::complete);
+            beginWatch(request);
+        });
+        MetroonClient.Builder builder = client("localhost", node.actualPort())
+                .trust(authority.certificate())
+                .sharedConnections(true);
+        try (MetroonClient other = builder.build()) {
+            try (MetroonClient client = builder.build()) {
+                Watcher unusedWatch = client.blocking().watch("/");
+            }
+
+            assertThat(closed).succeedsWithin(Duration.ofSeconds(20));
+            other.blocking().watch("/").close();
+        }
+    }
+
+    @Test
     void aFileThatCantBeRead_isNamed() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> MetroonClient.builder().trust(directory.resolve("none.crt")))

@@ -47,6 +47,7 @@ public final class LoopbackNode {
     private volatile Duration backupPreparation = Duration.ZERO;
     private volatile boolean rangesIgnored;
     private volatile boolean hidesCluster;
+    private volatile @Nullable String announced;
     private volatile @Nullable LoopbackCluster named;
 
     LoopbackNode(LoopbackCluster cluster, int id) {
@@ -114,6 +115,11 @@ public final class LoopbackNode {
     /** Tells the addresses of other nodes as the first of its cluster, as happens at the far end of a tunnel. */
     public void nameNodesOf(LoopbackCluster other) {
         named = other;
+    }
+
+    /** Has the cluster tell this address for the node. */
+    public void announce(String address) {
+        announced = address;
     }
 
     /** Whether requests for {@code /v1/cluster} fail. */
@@ -388,7 +394,7 @@ public final class LoopbackNode {
         for (LoopbackNode node : nodes) {
             ObjectNode one = json.withArray("/nodes").addObject();
             one.put("id", Integer.toString(nodes.indexOf(node) + 1))
-                    .put("http", node.address())
+                    .put("http", node.announced == null ? node.address() : node.announced)
                     .put("peer", "127.0.0.1:1");
             one.put("role", node.id == 1 ? "leader" : "follower")
                     .put("ready", true)
