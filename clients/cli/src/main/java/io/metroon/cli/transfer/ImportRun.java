@@ -256,7 +256,7 @@ public final class ImportRun {
             } else if (local.type().isSpecial() && !(importer.mayCreate(local) && isPosix())) {
                 tally.skip(child.toString());
             } else {
-                name(importer, local, path, earlier(there, path, local.type()));
+                name(importer, directory, local, path, earlier(there, path, local.type()));
             }
         } catch (IOException | RefusedException refused) {
             pipeline.throwFatal();
@@ -280,13 +280,15 @@ public final class ImportRun {
     }
 
     /** Imports a name of anything but a directory. */
-    private void name(Importer importer, LocalEntry local, MetroonPath path, @Nullable Stat there) throws IOException {
+    private void name(
+            Importer importer, LocalDirectory directory, LocalEntry local, MetroonPath path, @Nullable Stat there)
+            throws IOException {
         Copy first = local.links() > 1 ? linked.meet(local.id()) : null;
         boolean kept;
         if (first != null) {
             kept = link(first, path, there);
         } else if (local.type() == EntryType.FILE) {
-            kept = file(local, importer.attributes(local), path, there);
+            kept = file(directory, local, importer.attributes(local), path, there);
         } else {
             kept = withoutContent(local, importer.attributes(local), path, there);
         }
@@ -326,12 +328,13 @@ public final class ImportRun {
         return null;
     }
 
-    private boolean file(LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
+    private boolean file(
+            LocalDirectory directory, LocalEntry local, Attributes attributes, MetroonPath path, @Nullable Stat there)
             throws IOException {
         boolean kept = local.size() <= contentBytesMax;
         boolean inline = kept && local.size() <= BATCHED_BYTES_MAX;
         boolean same = !mixed && there != null && isSame(local, attributes, there) && !(kept && there.contentAbsent());
-        byte[] content = inline && !same ? local.content().bytes() : new byte[0];
+        byte[] content = inline && !same ? directory.bytes(local) : new byte[0];
         boolean holes = kept && !inline && !same && SparseImport.hasHoles(local) && isPosix();
         long holeBytes = same && there != null ? there.holeBytes() : 0;
         tally.add(Count.BYTES, kept && !holes ? local.size() - holeBytes : 0);

@@ -71,11 +71,19 @@ record LocalContent(Path path, EntryType type, @Nullable Object key, long size, 
         };
     }
 
-    /** The checks and the open go through one open directory. By the path, each could lead to another. */
     FileChannel channel() throws IOException {
         // Without the dot, a FIFO in place of the directory would wait for a writer.
         try (DirectoryStream<Path> directory = Files.newDirectoryStream(path.resolveSibling("."))) {
-            requireIn(directory); // and so would one in place of the file
+            return channelIn(directory);
+        } catch (FileSystemException failure) {
+            throw withPath(failure);
+        }
+    }
+
+    /** The checks and the open go through one open directory. By the path, each could lead to another. */
+    private FileChannel channelIn(DirectoryStream<Path> directory) throws IOException {
+        try {
+            requireIn(directory); // to open a FIFO in its place would wait for a writer
             FileChannel channel = directory instanceof SecureDirectoryStream<Path> secure
                     ? (FileChannel) secure.newByteChannel(path.getFileName(), Set.of(LinkOption.NOFOLLOW_LINKS))
                     : FileChannel.open(path, LinkOption.NOFOLLOW_LINKS);
@@ -112,17 +120,26 @@ record LocalContent(Path path, EntryType type, @Nullable Object key, long size, 
         return named;
     }
 
-    byte[] bytes() throws IOException {
-        try (InputStream in = open()) {
+    byte[] bytesIn(DirectoryStream<Path> directory) throws IOException {
+        try (InputStream in = bounded(channelIn(directory))) {
             return in.readAllBytes();
         }
     }
 
-    /** A stream that ends even if the file keeps growing: at the size that it has now. */
     @Override
     public InputStream open() throws IOException {
-        long end = now().size();
-        FileChannel channel = channel();
+        return bounded(channel());
+    }
+
+    /** A stream that ends even if the file keeps growing: at the size that it has now. */
+    private static InputStream bounded(FileChannel channel) throws IOException {
+        long end;
+        try {
+            end = channel.size();
+        } catch (IOException unreadable) {
+            channel.close();
+            throw unreadable;
+        }
         return new InputStream() {
             private long count;
 

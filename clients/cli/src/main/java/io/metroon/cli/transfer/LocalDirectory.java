@@ -46,6 +46,11 @@ final class LocalDirectory implements Closeable {
         return entry;
     }
 
+    /** The content of a file that {@link #read} has returned. */
+    byte[] bytes(LocalEntry file) throws IOException {
+        return file.content().bytesIn(stream);
+    }
+
     @Override
     public void close() throws IOException {
         stream.close();

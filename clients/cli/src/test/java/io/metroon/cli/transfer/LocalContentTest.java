@@ -68,8 +68,8 @@ class LocalContentTest {
 
         new Thread(swaps).start();
         while (!swaps.isDone()) {
-            try {
-                read.add(new String(content.bytes(), StandardCharsets.UTF_8));
+            try (InputStream in = content.open()) {
+                read.add(new String(in.readAllBytes(), StandardCharsets.UTF_8));
             } catch (FileSystemException replaced) {
                 assertThat(replaced.getFile()).isEqualTo(content.path().toString());
             }
@@ -77,7 +77,9 @@ class LocalContentTest {
 
         swaps.get();
         assertThat(read).doesNotContain("secret");
-        assertThat(content.bytes()).asString().isEqualTo("own");
+        try (InputStream in = content.open()) {
+            assertThat(in).hasContent("own");
+        }
     }
 
     /** The name would count for all later files with that id. */
