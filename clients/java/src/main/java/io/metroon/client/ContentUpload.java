@@ -10,11 +10,14 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /** Sends the bytes of a source as fast as the server accepts them, with one piece in memory at a time. */
 final class ContentUpload {
     private static final int PIECE_BYTES = 256 << 10;
+    /** After so long a piece is sent as it is, or both sides would take a slow source for a silent one. */
+    private static final long FILL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final InputStream bytes;
     private final Executor reader;
@@ -103,9 +106,14 @@ final class ContentUpload {
     }
 
     private byte[] read() throws IOException {
-        // readNBytes(int) would read 8 KiB at a time, and copy them again.
         byte[] piece = new byte[PIECE_BYTES];
-        int count = bytes.readNBytes(piece, 0, piece.length);
+        long beganNanos = System.nanoTime();
+        int count = 0;
+        int read = 0;
+        while (read >= 0 && count < piece.length && (count == 0 || System.nanoTime() - beganNanos < FILL_NANOS)) {
+            read = bytes.read(piece, count, piece.length - count);
+            count += Math.max(0, read);
+        }
         return count == piece.length ? piece : Arrays.copyOf(piece, count);
     }
 

@@ -17,6 +17,7 @@ final class IdleTimer {
     private final Consumer<Throwable> expired;
     private long movedNanos = System.nanoTime();
     private long timer;
+    private boolean suspended;
 
     IdleTimer(Duration limit, Consumer<Throwable> expired) {
         this.limit = limit;
@@ -24,8 +25,14 @@ final class IdleTimer {
         checkAfter(limit);
     }
 
-    /** Bytes have arrived. */
+    /** Stops counting until {@link #moved}, since the client itself takes no bytes. */
+    void suspend() {
+        suspended = true;
+    }
+
+    /** Bytes have arrived, or may arrive again. */
     void moved() {
+        suspended = false;
         movedNanos = System.nanoTime();
     }
 
@@ -35,7 +42,7 @@ final class IdleTimer {
 
     private void checkAfter(Duration delay) {
         timer = context.owner().setTimer(Transport.millis(delay), id -> {
-            Duration left = limit.minusNanos(System.nanoTime() - movedNanos);
+            Duration left = suspended ? limit : limit.minusNanos(System.nanoTime() - movedNanos);
             if (left.isNegative()) {
                 expired.accept(new SocketTimeoutException("no byte within the timeout of " + limit.toMillis() + " ms"));
             } else {

@@ -6,8 +6,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * A change was sent, but no node replied in time: it took effect once or not at all. To find out, repeat the HTTP
  * request with the same idempotency key within 24 hours. It never takes effect twice. Calls that were sent together are
- * one request, {@code POST /v1/batch}, with one key. The answer for a key that the client has chosen can go earlier. So for a change that you
- * want to repeat, {@linkplain MetroonClient#execute(Operation, String) choose the key}.
+ * one request, {@code POST /v1/batch}, with one key. The answer for a generated key may be dropped sooner. A repetition is then refused with
+ * {@code EKEYEXPIRED}, which says nothing of the first attempt. So {@linkplain MetroonClient#execute(Operation, String) pass your own key} for a
+ * change that you may repeat.
  */
 public final class OutcomeUnknownException extends MetroonException {
     private static final long serialVersionUID = 1L;

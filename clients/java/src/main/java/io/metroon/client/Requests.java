@@ -101,20 +101,10 @@ final class Requests {
         KeyedOperation first = changes.get(0);
         return first.hasCallersKey()
                 ? sender.send(call.withKey(first.key()), deadlineNanos)
-                        .thenApply(reply -> unlessExpired(reply, first.key()))
                 : once(
                         call,
                         key -> changes.forEach(change -> change.sendWith(key)),
                         keyed -> sender.send(keyed, deadlineNanos));
-    }
-
-    /** The caller may have used a numbered key before, so that its refusal doesn't mean that nothing has happened. */
-    private static HttpReply unlessExpired(HttpReply reply, String callersKey) {
-        if (reply.isKeyExpired()) {
-            throw new OutcomeUnknownException(
-                    callersKey, "the servers no longer have the answer for this key (EKEYEXPIRED)");
-        }
-        return reply;
     }
 
     /**

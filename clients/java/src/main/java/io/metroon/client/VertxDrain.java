@@ -51,6 +51,7 @@ final class VertxDrain {
         collected.appendBuffer(buffer);
         if (collected.length() >= ENOUGH_BYTES) {
             response.pause();
+            timer.suspend();
         }
         advance();
     }
@@ -95,6 +96,7 @@ final class VertxDrain {
             byte[] piece = collected.getBytes();
             collected = Buffer.buffer();
             response.resume();
+            timer.moved();
             Pending.whenDone(sink.take(piece), (taken, failure) -> context.runOnContext(here -> taken(failure)));
         } else if (lost != null) {
             drained.tryFail(lost);

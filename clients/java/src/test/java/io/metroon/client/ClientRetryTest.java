@@ -318,16 +318,30 @@ class ClientRetryTest {
         assertThat(cluster.effects()).isEqualTo(2);
     }
 
-    /** The second is such as {@link OutcomeUnknownException#key} gives. */
-    @ParameterizedTest
-    @ValueSource(strings = {"job-7", "session:1.a/0/17"})
-    void aCallersKeyWhoseReplyIsGone_leavesTheOutcomeUnknown(String key) {
+    /** By this refusal a mount knows that the lanes of a crashed process are closed, and that a batch will never be answered. */
+    @Test
+    void aCallersNumberedKeyThatHasExpired_isRefused() {
+        String key = "session:1.a/0/17";
         try (MetroonClient client = client(cluster.endpoints()).build()) {
             Operation create = Operation.Create.file(MetroonPath.of("/a"));
             client.blocking().execute(create, key);
-            cluster.dropReply(key);
+            cluster.forgetSessions();
 
             assertThatThrownBy(() -> client.blocking().execute(create, key))
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.code()).isEqualTo("EKEYEXPIRED"));
+        }
+    }
+
+    @Test
+    void aCallersKeyWhoseReplyIsGone_leavesTheOutcomeUnknown() {
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
+            Operation create = Operation.Create.file(MetroonPath.of("/a"));
+            client.blocking().execute(create, "job-7");
+            cluster.dropReply("job-7");
+
+            assertThatThrownBy(() -> client.blocking().execute(create, "job-7"))
                     .isInstanceOf(OutcomeUnknownException.class)
                     .hasMessageContaining("EKEYEXPIRED");
         }

@@ -4,23 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClientAgent;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.http.HttpServerResponse;
 import java.io.ByteArrayInputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -136,6 +144,79 @@ class SlowServerTest {
 
         assertThat(transport.download(server, HttpCall.get("/", Map.of()), Duration.ofSeconds(5), sink))
                 .succeedsWithin(LONG);
+    }
+
+    /** Drains the body of a server's reply, which may pause for two seconds, into a sink that takes its first piece when the future completes. */
+    private CompletionStage<Void> drain(Handler<HttpServerResponse> body, CompletableFuture<Void> firstTaken) {
+        URI server = serve(request -> body.handle(request.response().setChunked(true)));
+        Transport.ByteSink sink = new Transport.ByteSink() {
+            @Override
+            public void begin(HttpReply head) {}
+
+            @Override
+            public CompletableFuture<Void> take(byte[] bytes) {
+                return firstTaken;
+            }
+        };
+        HttpClientAgent http = vertx.createHttpClient();
+        return http.request(HttpMethod.GET, server.getPort(), server.getHost(), "/")
+                .compose(request ->
+                        request.send().compose(response -> VertxDrain.start(response, Duration.ofSeconds(2), sink)))
+                .eventually(http::close)
+                .toCompletionStage();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    @Tag("full")
+    void aStream_timesOutOnlyWhenItsBytesStop(boolean ends) {
+        CompletionStage<Void> drained = drain(
+                response -> vertx.setPeriodic(100, id -> {
+                    if (response.bytesWritten() < 40) {
+                        response.write(" ");
+                    } else if (vertx.cancelTimer(id) && ends) {
+                        response.end();
+                    }
+                }),
+                CompletableFuture.completedFuture(null));
+
+        if (ends) {
+            assertThat(drained).succeedsWithin(LONG);
+        } else {
+            assertThat(drained).failsWithin(LONG).withThrowableThat().withCauseInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aStreamWhoseSinkPauses_doesNotTimeOut() {
+        CompletableFuture<Void> taken = new CompletableFuture<Void>().completeOnTimeout(null, 5, TimeUnit.SECONDS);
+
+        assertThat(drain(response -> response.end(Buffer.buffer(new byte[32 << 20])), taken))
+                .succeedsWithin(LONG);
+    }
+
+    @Test
+    @Tag("full")
+    void anUploadFromASourceThatTrickles_doesNotTimeOut() {
+        URI server = serve(
+                request -> request.body().onSuccess(body -> request.response().end(body)));
+        InputStream trickle = new ByteArrayInputStream(new byte[35]) {
+            @Override
+            public synchronized int read(byte[] into, int offset, int length) {
+                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(200));
+                return super.read(into, offset, 1);
+            }
+        };
+
+        assertThat(transport.upload(
+                        server,
+                        put(),
+                        Duration.ofSeconds(5),
+                        () -> new FilterInputStream(trickle) {},
+                        ForkJoinPool.commonPool()))
+                .succeedsWithin(LONG)
+                .satisfies(reply -> assertThat(reply.body()).hasSize(35));
     }
 
     @Test

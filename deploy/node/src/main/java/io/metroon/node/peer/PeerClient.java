@@ -60,7 +60,7 @@ public final class PeerClient {
      * A client.
      *
      * @param connectionsMax to each node
-     * @param timeoutMillis how long a request may wait for a connection, and then be silent
+     * @param timeoutMillis how long a request may wait for a connection, then take until the head of its answer, and then be silent
      */
     public PeerClient(Vertx vertx, PeerKeys keys, int connectionsMax, long timeoutMillis) {
         this.keys = keys;
