@@ -24,7 +24,7 @@ final class VertxDrain {
     private final Transport.ByteSink sink;
     private final Context context = Objects.requireNonNull(Vertx.currentContext());
     private final Promise<Void> drained = Promise.promise();
-    private final IdleTimer timer;
+    private final VertxIdleTimer timer;
     private Buffer collected = Buffer.buffer();
     private boolean busy;
     private boolean ended;
@@ -33,7 +33,7 @@ final class VertxDrain {
     private VertxDrain(HttpClientResponse response, Duration pauseMax, Transport.ByteSink sink) {
         this.response = response;
         this.sink = sink;
-        timer = new IdleTimer(pauseMax, this::stop);
+        timer = new VertxIdleTimer(pauseMax, this::stop);
     }
 
     /** Starts, and completes when the sink has taken everything. */

@@ -216,7 +216,7 @@ final class VertxStreams {
                 response.request().reset();
             }
         };
-        IdleTimer timer = new IdleTimer(idle, abort);
+        VertxIdleTimer timer = new VertxIdleTimer(idle, abort);
         response.exceptionHandler(reply::tryFail)
                 .handler(piece -> {
                     timer.moved();

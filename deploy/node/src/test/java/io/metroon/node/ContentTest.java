@@ -273,7 +273,7 @@ class ContentTest {
 
         assertThat(get(2, "/f")).isEqualTo(bytes(CHUNK + 7));
         assertThat(get(3, "/f")).isEqualTo(bytes(CHUNK + 7));
-        await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(() -> {
+        Awaitility.await().atMost(Duration.ofSeconds(30)).ignoreExceptions().untilAsserted(() -> {
             for (Path file : chunks(2)) {
                 assertThat(Files.readAllBytes(file))
                         .isEqualTo(Files.readAllBytes(Path.of(file.toString().replace("node-2", "node-1"))));

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
  * Tells when the body of a response has paused for too long. The idle timeout of a Vert.x request can't: it takes the rest of its time for its
  * new limit, and so ends every long stream that has pauses. Confined to the event loop of the response.
  */
-final class IdleTimer {
+final class VertxIdleTimer {
     private final Context context = Objects.requireNonNull(Vertx.currentContext());
     private final Duration limit;
     private final Consumer<Throwable> expired;
@@ -19,7 +19,7 @@ final class IdleTimer {
     private long timer;
     private boolean suspended;
 
-    IdleTimer(Duration limit, Consumer<Throwable> expired) {
+    VertxIdleTimer(Duration limit, Consumer<Throwable> expired) {
         this.limit = limit;
         this.expired = expired;
         checkAfter(limit);
