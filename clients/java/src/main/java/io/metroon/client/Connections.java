@@ -166,6 +166,11 @@ final class Connections {
         throw first == null ? new UnknownHostException(hop.getHostString()) : first;
     }
 
+    /** Connects to one address of the host. */
+    Connection open(InetAddress address, Duration timeout) throws IOException {
+        return open(new InetSocketAddress(address, route.firstHop().getPort()), System.nanoTime() + timeout.toNanos());
+    }
+
     /**
      * Connects if that takes only a moment, so that a caller needs no second thread for it. Null if it takes a lookup, a handshake or more time.
      */

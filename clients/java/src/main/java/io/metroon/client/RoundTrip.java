@@ -2,6 +2,7 @@ package io.metroon.client;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.InetAddress;
 import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
@@ -28,6 +29,9 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     private final ByteBuffer body;
     private final Duration timeout;
     private @Nullable ByteBuffer head;
+    /** Null if any address of the host will do. */
+    private @Nullable InetAddress address;
+
     private volatile @Nullable Connection connection;
     private volatile long movedNanos;
 
@@ -55,6 +59,13 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     /** Hands the body to a sink, as {@link Transport#download} does. */
     RoundTrip into(Transport.ByteSink taker) {
         sink = taker;
+        return this;
+    }
+
+    /** Uses the address to which another request is connected, not any of the host. */
+    RoundTrip toAddressOf(RoundTrip other) {
+        Connection used = other.connection;
+        address = used == null ? null : used.address.getAddress();
         return this;
     }
 
@@ -128,9 +139,17 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     private @Nullable Connection connect() throws IOException {
         head = head == null ? call.encode(connections.route, body) : head;
         Connection idle = connections.reuse(System.nanoTime());
-        connection = idle != null ? idle : mayBlock ? connections.open(timeout) : connections.openAtOnce();
+        if (idle != null && address != null && !idle.address.getAddress().equals(address)) {
+            connections.discard(idle);
+            idle = null;
+        }
+        connection = idle != null ? idle : mayBlock ? open() : connections.openAtOnce();
         extend();
         return connection;
+    }
+
+    private Connection open() throws IOException {
+        return address == null ? connections.open(timeout) : connections.open(address, timeout);
     }
 
     private boolean exchange(Connection used, CompletableFuture<?> awaited) throws IOException {

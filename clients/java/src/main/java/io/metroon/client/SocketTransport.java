@@ -144,11 +144,12 @@ final class SocketTransport implements Transport {
     }
 
     private void extendIfReady(RoundTrip silent, URI endpoint, Duration timeout, long lastNanos) {
-        Pending.whenDone(trip(forChecks, endpoint, READY, timeout).start(), (ready, failure) -> {
-            if (ready != null && ready.status() == 200 && System.nanoTime() - lastNanos < 0) {
-                silent.extend();
-            }
-        });
+        Pending.whenDone(
+                trip(forChecks, endpoint, READY, timeout).toAddressOf(silent).start(), (ready, failure) -> {
+                    if (ready != null && ready.status() == 200 && System.nanoTime() - lastNanos < 0) {
+                        silent.extend();
+                    }
+                });
     }
 
     @Override

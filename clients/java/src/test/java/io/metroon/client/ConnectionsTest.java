@@ -54,6 +54,31 @@ class ConnectionsTest {
     }
 
     @Test
+    void theCheckOfASilentRequest_goesToItsAddress_notToTheFirstOfTheHost() throws IOException {
+        List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.3"));
+        try (ServerSocket healthy = new ServerSocket(0, 16, addresses.get(0));
+                ServerSocket frozen = new ServerSocket(healthy.getLocalPort(), 16, addresses.get(1))) {
+            Route route = Route.direct(URI.create("http://nodes.invalid:" + healthy.getLocalPort()));
+            RoundTrip request = impatientTrip(route, addresses.subList(1, 2));
+            assertThat(request.start()).failsWithin(Duration.ofMinutes(1));
+
+            assertThat(impatientTrip(route, addresses).toAddressOf(request).start())
+                    .failsWithin(Duration.ofMinutes(1));
+
+            frozen.setSoTimeout(10_000);
+            frozen.accept().close();
+            frozen.accept().close();
+            healthy.setSoTimeout(1);
+            assertThatThrownBy(healthy::accept).isInstanceOf(SocketTimeoutException.class);
+        }
+    }
+
+    private RoundTrip impatientTrip(Route route, List<InetAddress> addresses) {
+        Connections connections = new Connections(route, 1, Tls.USUAL, (host, timeout) -> addresses, timer);
+        return new RoundTrip(connections, HttpCall.get("/", Map.of()), Duration.ofMillis(200), CallingThread::serve);
+    }
+
+    @Test
     void aConnectionThatIsAlwaysBusy_isGivenUpAtTheEndOfItsLife_soThatItsHostIsLookedUpAgain() throws IOException {
         InetAddress loopback = InetAddress.getLoopbackAddress();
         try (ServerSocket server = new ServerSocket(0, 1, loopback)) {
