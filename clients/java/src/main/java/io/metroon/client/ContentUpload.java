@@ -16,13 +16,22 @@ import java.util.function.Function;
 /** Sends the bytes of a source as fast as the server accepts them, with one piece in memory at a time. */
 final class ContentUpload {
     private static final int PIECE_BYTES = 256 << 10;
-    /** After so long a piece is sent as it is, or both sides would take a slow source for a silent one. */
-    private static final long FILL_NANOS = TimeUnit.SECONDS.toNanos(1);
+    /**
+     * In each second, so many bytes are sent as soon as they are read. Only the rest waits for a full piece. Any read may block, and both sides
+     * would take a source for too slow whose bytes wait here.
+     */
+    private static final int PROMPT_BYTES = 64 << 10;
+
+    private static final long SECOND_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final InputStream bytes;
     private final Executor reader;
     private final Function<byte[], CompletableFuture<Void>> out;
     private final CompletableFuture<Void> sent = new CompletableFuture<>();
+
+    private byte[] piece = new byte[PIECE_BYTES];
+    private long secondNanos = System.nanoTime();
+    private long sentInSecond;
 
     private ContentUpload(InputStream bytes, Executor reader, Function<byte[], CompletableFuture<Void>> out) {
         this.bytes = bytes;
@@ -91,9 +100,9 @@ final class ContentUpload {
     }
 
     private void next() {
-        CompletableFuture<byte[]> piece = fromSource(this::read, reader);
+        CompletableFuture<byte[]> read = fromSource(this::read, reader);
         Pending.whenDone(
-                piece.thenCompose(bytesRead -> out.apply(bytesRead).thenApply(gone -> bytesRead.length == 0)),
+                read.thenCompose(bytesRead -> out.apply(bytesRead).thenApply(gone -> bytesRead.length == 0)),
                 (ended, failure) -> {
                     if (ended == null) {
                         sent.completeExceptionally(Pending.cause(Objects.requireNonNull(failure)));
@@ -106,15 +115,23 @@ final class ContentUpload {
     }
 
     private byte[] read() throws IOException {
-        byte[] piece = new byte[PIECE_BYTES];
-        long beganNanos = System.nanoTime();
         int count = 0;
         int read = 0;
-        while (read >= 0 && count < piece.length && (count == 0 || System.nanoTime() - beganNanos < FILL_NANOS)) {
+        while (read >= 0 && count < piece.length && (count == 0 || sentInSecond >= PROMPT_BYTES)) {
             read = bytes.read(piece, count, piece.length - count);
             count += Math.max(0, read);
+            if (System.nanoTime() - secondNanos >= SECOND_NANOS) {
+                secondNanos = System.nanoTime();
+                sentInSecond = 0;
+            }
         }
-        return count == piece.length ? piece : Arrays.copyOf(piece, count);
+        sentInSecond += count;
+        if (count < piece.length) {
+            return Arrays.copyOf(piece, count);
+        }
+        byte[] full = piece;
+        piece = new byte[PIECE_BYTES];
+        return full;
     }
 
     static void close(InputStream bytes) {
