@@ -370,7 +370,7 @@ public final class MetroonClient implements AutoCloseable {
     /**
      * As {@link #watch(MetroonPath, long)}, for caches, which must know when they may be behind.
      *
-     * @param broken runs when the stream from a node has ended, on a thread that it must not block. The next
+     * @param broken runs when the stream from a node has ended or the first one has not begun, on a thread that it must not block. The next
      *     {@link WatchEvent.Progress} from another stream tells that the watch has caught up. If it throws, the watch fails with that
      */
     public Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Runnable broken) {

@@ -136,7 +136,7 @@ final class Watching {
             end(OperationReply.of(reply).refusal());
             return;
         }
-        if (events.begun) {
+        if (events.begun || !everConnected) {
             try {
                 broken.run();
             } catch (RuntimeException | Error thrown) {

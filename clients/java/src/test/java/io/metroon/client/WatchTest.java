@@ -89,6 +89,20 @@ class WatchTest {
     }
 
     @Test
+    void aWatchThatCanNotBegin_isToldAsBroken() {
+        cluster.node(1).fail(Fault.UNAVAILABLE);
+        cluster.node(2).fail(Fault.UNAVAILABLE);
+        cluster.stream(event("progress", 5));
+        List<String> told = new CopyOnWriteArrayList<>();
+
+        CompletableFuture<Void> unused = ConsumedEvents.of(
+                client.watch("/d", 3, () -> told.add("broken")), event -> told.add("at " + event.revision()));
+
+        Awaitility.await().until(() -> told.contains("at 5"));
+        assertThat(told).startsWith("broken", "broken");
+    }
+
+    @Test
     void nodesThatCanNotAnswer_areLeftForOthers_andARefusalEndsTheWatch() {
         cluster.node(1).fail(Fault.UNAVAILABLE, Fault.DROP_BEFORE);
         cluster.node(2).fail(Fault.TIMEOUT_BEFORE, Fault.UNAVAILABLE);
