@@ -107,7 +107,8 @@ final class DiskReader {
             if (room.bytes() > 0) {
                 // Any node will do: a copy is used only for the version that came with it.
                 files.disk.offer(
-                        Waits.repeatable(FileReader.fetch(files.calls.client.reading(ReadMode.STALE), path, 0, size)));
+                        Waits.repeatable(FileReader.fetch(files.calls.client.reading(ReadMode.STALE), path, 0, size))
+                                .bytes());
             }
         } catch (RefusedException leftToTheRead) {
             // It knows what to do about a move or a node that lags.

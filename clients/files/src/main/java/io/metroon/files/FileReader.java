@@ -125,13 +125,16 @@ final class FileReader {
 
     private void fetch(MetroonPath path, Block block) {
         long invalidations = file.invalidations();
+        long seen = calls.client.revisionSeen();
         block.ownsBytes = true;
 
-        calls.start(() -> request(path, block).thenApply(this::ofThisFile), (fetched, failure) -> {
-            if (fetched == null) {
+        calls.start(() -> request(path, block).thenApply(this::ofThisFile), (answer, failure) -> {
+            if (answer == null) {
                 cache.remove(block);
                 block.fetched.completeExceptionally(failure);
             } else {
+                Bytes fetched = answer.bytes();
+                file.checkForRestore(answer, seen);
                 file.learn(fetched.stat(), invalidations);
                 if (fetched.stat().contentVersion() != file.known().contentVersion()) {
                     cache.remove(block);
@@ -141,30 +144,31 @@ final class FileReader {
         });
     }
 
-    private Bytes ofThisFile(Bytes fetched) {
-        file.requireSame(fetched.stat());
-        return fetched;
+    private Outcome.Done ofThisFile(Outcome.Done answer) {
+        file.requireSame(answer.bytes().stat());
+        return answer;
     }
 
     /**
      * A block of the known version is as good as one from the cache. So one node answers alone, without a round among the nodes,
      * unless that version is in doubt or the node turns out to lag.
      */
-    private CompletableFuture<Bytes> request(MetroonPath path, Block block) {
+    private CompletableFuture<Outcome.Done> request(MetroonPath path, Block block) {
         MetroonClient sure = file.isWritten() ? calls.client.reading(ReadMode.LINEARIZABLE) : calls.client;
         if (file.isInDoubt()) {
             return fetch(sure, path, block.start, block.length);
         }
         long version = file.known().version();
-        CompletableFuture<Bytes> quick = fetch(calls.client.reading(ReadMode.STALE), path, block.start, block.length);
-        return quick.handle((bytes, failure) -> failure == null
-                        ? bytes.stat().version() < version
+        CompletableFuture<Outcome.Done> quick =
+                fetch(calls.client.reading(ReadMode.STALE), path, block.start, block.length);
+        return quick.handle((answer, failure) -> failure == null
+                        ? answer.entry().version() < version
                         : Waits.cause(failure) instanceof RefusedException)
                 .thenCompose(mayLag -> mayLag ? fetch(sure, path, block.start, block.length) : quick);
     }
 
-    static CompletableFuture<Bytes> fetch(MetroonClient client, MetroonPath path, long offset, int length) {
-        return client.execute(new Operation.Read(path, offset, length)).thenApply(Outcome.Done::bytes);
+    static CompletableFuture<Outcome.Done> fetch(MetroonClient client, MetroonPath path, long offset, int length) {
+        return client.execute(new Operation.Read(path, offset, length));
     }
 
     private int assemble(Plan plan, ByteBuffer into) {

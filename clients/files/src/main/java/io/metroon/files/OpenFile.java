@@ -166,10 +166,12 @@ public final class OpenFile implements AutoCloseable {
         synchronized (calls.monitor) {
             invalidations = file.invalidations();
         }
-        Stat stat = unfenced(() -> ask(new Operation.GetStat(path(), false))).entry();
-        file.requireSame(stat);
+        long seen = calls.client.revisionSeen();
+        Outcome.Done answer = unfenced(() -> ask(new Operation.GetStat(path(), false)));
+        file.requireSame(answer.entry());
         synchronized (calls.monitor) {
-            file.learn(stat, invalidations);
+            file.checkForRestore(answer, seen);
+            file.learn(answer.entry(), invalidations);
             return stat();
         }
     }
@@ -588,6 +590,7 @@ public final class OpenFile implements AutoCloseable {
 
     private boolean take(FileLocks.Owner owner, RangeLock lock) {
         OpenHandle held = Waits.repeatable(hold());
+        long seen = calls.client.revisionSeen();
         CompletableFuture<List<Outcome>> asked = calls.awaited(() -> {
             requireUsable();
             MetroonException fenced = held.lease().fenced();
@@ -615,7 +618,9 @@ public final class OpenFile implements AutoCloseable {
         }
         synchronized (calls.monitor) {
             file.locks.granted(owner);
-            if (Calls.failure(asked.join().get(1)) != null) {
+            if (asked.join().get(1) instanceof Outcome.Done attributes) {
+                file.checkForRestore(attributes, seen);
+            } else {
                 file.invalidate();
             }
         }

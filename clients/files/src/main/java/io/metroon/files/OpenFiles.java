@@ -9,6 +9,7 @@ import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
+import io.metroon.client.Outcome;
 import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RealPaths;
@@ -417,13 +418,20 @@ public final class OpenFiles implements AutoCloseable {
             requireOpen();
             before = invalidations;
         }
+        long seen = calls.client.revisionSeen();
         // However many threads open files, whole ones fit the cache. An open that finds no room fetches only the
         // attributes.
         try (ReadCache.Reservation room = cache.reserve(keepsWhole ? firstBytes : 0)) {
-            Bytes first = Waits.repeatable(CallingThread.run(
+            Outcome.Done answer = Waits.repeatable(CallingThread.run(
                     () -> FileReader.fetch(calls.client, path, 0, keepsWhole ? room.bytes() : firstBytes)));
+            Bytes first = answer.bytes();
             disk.offer(first);
-            return addReader(pastLinksIntoSnapshots(path, first.stat()), first, keepsWhole, before);
+            MetroonPath real = pastLinksIntoSnapshots(path, first.stat());
+            synchronized (calls.monitor) {
+                SharedFile file = shared(real, first.stat());
+                file.checkForRestore(answer, seen);
+                return addReader(file, real, first, keepsWhole, before);
+            }
         }
     }
 
@@ -451,37 +459,35 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
-    private OpenFile addReader(MetroonPath path, Bytes first, boolean keepsWhole, long before) {
-        synchronized (calls.monitor) {
-            SharedFile file = shared(path, first.stat());
-            int length = first.buffer().remaining();
-            boolean current = file.known().contentVersion() == first.stat().contentVersion();
-            if (current && length > 0 && file.cache.gapEnd(-1) >= length) {
-                ReadCache.Block block = new ReadCache.Block(0, length);
-                block.fetched.complete(first);
-                boolean unused = file.cache.add(block);
-            }
-            OpenFile open = add(file, path, OpenOptions.READ, null, before);
-            if (keepsWhole && !first.stat().isInSnapshot()) {
-                open.disk.keep();
-            }
-            if (keepsWhole
-                    && !open.disk.isKept()
-                    && current
-                    && length == first.stat().size()
-                    && wholeBytes + length <= cache.limit() / 4) {
-                dropWhole(file);
-                file.whole = first;
-                wholeBytes += length;
-            }
-            return open;
+    private OpenFile addReader(SharedFile file, MetroonPath path, Bytes first, boolean keepsWhole, long before) {
+        int length = first.buffer().remaining();
+        boolean current = file.known().contentVersion() == first.stat().contentVersion();
+        if (current && length > 0 && file.cache.gapEnd(-1) >= length) {
+            ReadCache.Block block = new ReadCache.Block(0, length);
+            block.fetched.complete(first);
+            boolean unused = file.cache.add(block);
         }
+        OpenFile open = add(file, path, OpenOptions.READ, null, before);
+        if (keepsWhole && !first.stat().isInSnapshot()) {
+            open.disk.keep();
+        }
+        if (keepsWhole
+                && !open.disk.isKept()
+                && current
+                && length == first.stat().size()
+                && wholeBytes + length <= cache.limit() / 4) {
+            dropWhole(file);
+            file.whole = first;
+            wholeBytes += length;
+        }
+        return open;
     }
 
     private OpenFile openWithHandle(MetroonPath path, OpenOptions options, LeaseKeeper.@Nullable Held fence) {
         CompletableFuture<OpenFile> opened = calls.awaited(() -> {
             requireOpen();
             long before = invalidations;
+            long seen = calls.client.revisionSeen();
             Credits.Credit asked = credits.ask();
             return (fence == null ? leases.open(path, options) : leases.openUnder(fence, path, options))
                     .thenApply(answer -> {
@@ -490,8 +496,9 @@ public final class OpenFiles implements AutoCloseable {
                         if (options.truncates()) {
                             losses.forget(stat.inode());
                         }
-                        OpenFile open = add(
-                                options.sole() ? unshared(stat) : shared(path, stat), path, options, answer, before);
+                        SharedFile file = options.sole() ? unshared(stat) : shared(path, stat);
+                        file.checkForRestore(answer.answer(), seen);
+                        OpenFile open = add(file, path, options, answer, before);
                         credits.grant(open, asked.granted(answer.answer()));
                         return open;
                     });
@@ -572,6 +579,13 @@ public final class OpenFiles implements AutoCloseable {
             }
             file.learn(stat);
             return file.stat(stat.path());
+        }
+    }
+
+    /** Tells an open file that a restore of the cluster has brought back an older version, which {@link #merge} takes for a late answer. */
+    public void setBack(Stat stat) {
+        synchronized (calls.monitor) {
+            Optional.ofNullable(byInode.get(stat.inode())).ifPresent(file -> file.setBack(stat));
         }
     }
 

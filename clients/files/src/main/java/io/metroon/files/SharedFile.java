@@ -85,6 +85,25 @@ final class SharedFile implements WriteQueue.Listener {
         validated = Math.max(validated, invalidationsBefore);
     }
 
+    /**
+     * Notices that the cluster was restored from a backup: an answer has seen the revision of the known attributes, and has an older version.
+     *
+     * @param seenBefore the newest revision that the client had seen when the request started. In a batch, the answer's own can be ahead of what it has read
+     */
+    void checkForRestore(Outcome.Done answer, long seenBefore) {
+        if (known.version() <= Math.min(seenBefore, answer.revision())) {
+            setBack(answer.entry());
+        }
+    }
+
+    /** Takes attributes from after a restore of the cluster, which can be older than the known ones. */
+    void setBack(Stat stat) {
+        if (stat.version() < known.version() && !stat.isInSnapshot() && !stat.linkedIntoSnapshot()) {
+            known = stat;
+            invalidate();
+        }
+    }
+
     /** All bytes of the last known version; null if they are not here. */
     @Nullable ByteBuffer lastWhole() {
         return whole != null && whole.stat().contentVersion() == known.contentVersion() ? whole.buffer() : null;

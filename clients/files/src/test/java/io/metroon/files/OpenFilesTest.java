@@ -184,7 +184,8 @@ class OpenFilesTest {
     void theArrayOfABlock_servesAnotherReply_onlyWhenNeitherCacheNorReaderHasIt() {
         int length = 70_000;
         direct.putContent(A, new byte[length]);
-        Supplier<Bytes> fetch = () -> FileReader.fetch(client, A, 0, length).join();
+        Supplier<Bytes> fetch =
+                () -> FileReader.fetch(client, A, 0, length).join().bytes();
         ReadCache.OfFile cached = new ReadCache(MIB, new Object()).new OfFile();
         ReadCache.Block block = new ReadCache.Block(0, length);
         block.ownsBytes = true;

@@ -200,8 +200,11 @@ final class Machine implements AutoCloseable {
     /** Waits until the feed has brought everything that is stored. */
     void catchUp() {
         feed.release();
-        long revision =
-                client.blocking().putContent(path.resolve("mark"), new byte[0]).version();
+        awaitFeed(
+                client.blocking().putContent(path.resolve("mark"), new byte[0]).version());
+    }
+
+    void awaitFeed(long revision) {
         await().pollInSameThread()
                 .pollInterval(Duration.ofMillis(1))
                 .atMost(Duration.ofMinutes(1))

@@ -51,6 +51,7 @@ final class ModelKernel implements KernelCache, Host {
     static final int O_RDONLY = 0;
     static final int O_WRONLY = 1;
     static final int O_RDWR = 2;
+    static final int O_EXEC = 040;
     static final int O_CREAT = 0100;
     static final int O_TRUNC = 01000;
 
@@ -61,6 +62,14 @@ final class ModelKernel implements KernelCache, Host {
 
     /** Whether the mount may see the system calls of those callers whose ids it sees. */
     volatile boolean traceable = true;
+
+    volatile boolean keepsAttributesAtSetXattr;
+
+    /** False before Linux 6.5. */
+    volatile boolean expiresNames = true;
+
+    /** The paths that the mount has had the kernel walk. */
+    final Set<List<Octets>> walks = ConcurrentHashMap.newKeySet();
 
     final ModelClock clock = new ModelClock();
     volatile Runnable onDroppedAttributes = () -> {};
@@ -142,6 +151,11 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     @Override
+    public boolean canExpireNames() {
+        return expiresNames;
+    }
+
+    @Override
     public boolean prune(List<Long> nodes) {
         return false;
     }
@@ -181,7 +195,9 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     @Override
-    public void walk(List<List<Octets>> moved) {}
+    public void walk(List<List<Octets>> moved) {
+        walks.addAll(moved);
+    }
 
     void takeNotifications() {
         for (Runnable next = notifications.poll(); next != null; next = notifications.poll()) {
@@ -465,7 +481,10 @@ final class ModelKernel implements KernelCache, Host {
             long node = walk(caller, path);
             require(caller, node, 2);
             walked().xattrs().set(caller, node, name.getBytes(UTF_8), value.getBytes(UTF_8), flags, false);
-            dropAttributes(node);
+            // Linux drops only the time of the change, which most calls don't ask for.
+            if (!keepsAttributesAtSetXattr) {
+                dropAttributes(node);
+            }
             return node;
         });
     }

@@ -176,6 +176,28 @@ class MountCallsTest {
                 () -> assertThatThrownBy(() -> files.lock(rival, exclusive)).hasMessage("EAGAIN"));
     }
 
+    /** The owner of such a lock is the address of the kernel's open file, which the next open can get before the release is sent. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aLateRelease_leavesTheLockOfANewOpenWithTheSameOwner(boolean flock) {
+        rest.createFile("/lock");
+        Operations.Files<Caller> files = here.operations().files();
+        Lock own = new Lock(7, flock, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1);
+        Lock other = new Lock(8, flock, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 2);
+        long first = kernel.open(ROOT, "lock", ModelKernel.O_RDWR).handle();
+        files.lock(first, own);
+        files.flush(first, 0);
+        Descriptor second = kernel.open(ROOT, "lock", ModelKernel.O_RDWR);
+        files.lock(second.handle(), own);
+
+        files.release(first);
+
+        long rival = kernel.open(ROOT, "lock", ModelKernel.O_RDWR).handle();
+        assertThatThrownBy(() -> files.lock(rival, other)).hasMessage("EAGAIN");
+        kernel.close(second);
+        files.lock(rival, other);
+    }
+
     @Tag("full")
     @Test
     void aProgramThatLeaksDescriptors_getsEnfile_untilOneIsClosed() {

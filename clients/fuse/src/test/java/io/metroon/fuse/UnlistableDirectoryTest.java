@@ -19,6 +19,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The change feed tells a user of nothing below a directory that the user can't list, so the mount must cache nothing there. */
 @Tag("full")
@@ -81,6 +83,38 @@ class UnlistableDirectoryTest {
                 new PosixAcl.Entry(PosixAcl.Tag.MASK, "", 5),
                 new PosixAcl.Entry(PosixAcl.Tag.OTHER, "", 5)));
         root.setAttributes("/home", Attributes.NONE.xattr(PosixAcl.Use.ACCESS.inNamespace, list.text()));
+    }
+
+    /** An open for reading has no handle at first. */
+    @ParameterizedTest
+    @ValueSource(ints = {ModelKernel.O_RDONLY, ModelKernel.O_RDWR})
+    void anOpenFile_staysUsable_whenADirectoryAboveItIsClosed(int flags) {
+        root.setAttributes("/" + LOG, Attributes.NONE.mode(0666));
+        ModelKernel.Descriptor log = here.kernel.open(ROOT, LOG, flags);
+
+        root.setAttributes("/home", Attributes.NONE.mode(0700));
+        here.catchUp();
+        here.kernel.dropAttributes(log.node());
+
+        assertThat(here.kernel.stat(log).links()).isEqualTo(1);
+        assertThat(here.kernel.read(log)).isEqualTo("1");
+        assertThatThrownBy(() -> here.kernel.readFile(ROOT, LOG)).hasMessage("EACCES");
+        here.kernel.close(log);
+    }
+
+    @Test
+    void aProgram_isStartedByItsCurrentMode_alsoBeforeTheFeedHasToldOfIt() throws IOException {
+        root.setAttributes("/" + LOG, Attributes.NONE.mode(0755));
+        try (Machine exact = Machine.ofUser(node, ada, false, Duration.ZERO)) {
+            exact.kernel.close(exact.kernel.open(ROOT, LOG, ModelKernel.O_EXEC));
+            exact.feed.hold();
+
+            root.setAttributes("/" + LOG, Attributes.NONE.mode(0744));
+            assertThatThrownBy(() -> exact.kernel.open(ROOT, LOG, ModelKernel.O_EXEC))
+                    .hasMessage("EACCES");
+            root.setAttributes("/" + LOG, Attributes.NONE.mode(0755));
+            exact.kernel.close(exact.kernel.open(ROOT, LOG, ModelKernel.O_EXEC));
+        }
     }
 
     @Test

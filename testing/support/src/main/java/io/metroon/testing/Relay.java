@@ -25,12 +25,14 @@ public final class Relay implements AutoCloseable {
 
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
+    private volatile String node;
     private volatile CompletableFuture<Void> gate = CompletableFuture.completedFuture(null);
     private volatile String heldText = "";
     private volatile CompletableFuture<Void> earlierGate = gate;
     private volatile CompletableFuture<Void> replyGate = CompletableFuture.completedFuture(null);
 
     public Relay(String node) {
+        this.node = node;
         try {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
@@ -41,7 +43,8 @@ public final class Relay implements AutoCloseable {
                 Socket client = listener.accept();
                 try {
                     Socket server = new Socket(
-                            InetAddress.getLoopbackAddress(), URI.create(node).getPort());
+                            InetAddress.getLoopbackAddress(),
+                            URI.create(this.node).getPort());
                     sockets.addAll(List.of(client, server));
                     inBackground(() -> pass(client, server, true));
                     inBackground(() -> pass(server, client, false));
@@ -54,6 +57,14 @@ public final class Relay implements AutoCloseable {
 
     public String url() {
         return "http://127.0.0.1:" + listener.getLocalPort();
+    }
+
+    /** Ends all connections, and leads the next ones to another node. */
+    public void redirect(String other) throws IOException {
+        node = other;
+        for (Socket socket : sockets) {
+            socket.close();
+        }
     }
 
     public void hold() {

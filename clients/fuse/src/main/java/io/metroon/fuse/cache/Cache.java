@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  *       So a directory that only this mount changes stays complete.
  * </ul>
  *
- * <p>Nothing in a snapshot is trusted, since the feed is silent about snapshots. Nor is anything below a directory that the user can't list.
+ * <p>Nothing in a snapshot is trusted, since the feed is silent about snapshots. Nor is anything below a directory that the user can't list, or that has left the mounted one.
  */
 public final class Cache {
     /** The longest pause within a walk of a tree. */
@@ -74,6 +74,9 @@ public final class Cache {
 
         /** The same, unless this mount has written that version. */
         void contentUnlessOwn(Node node, Stat written);
+
+        /** A restore of the cluster has brought back an older version of a file. */
+        void setBack(Node node, Stat restored);
 
         void name(Node node, NodeRecords.Name name, boolean gone);
 
@@ -465,9 +468,26 @@ public final class Cache {
         if (stat.size() > node.stat.size()) {
             node.inKernel.outgrow();
         }
+        if (node.isLive() && node.opens > 0 && stat.version() < node.stat.version()) {
+            outdated.setBack(node, stat);
+        }
         setStat(node, stat);
         node.fresh = fresh && isWatched(node);
         node.mayHaveGainedPrivileges &= stat.version() < node.toldVersion;
+    }
+
+    /** As {@link #learn}, for the answer to a change after which the kernel keeps its attributes. */
+    private void learnUnshown(Node node, Stat stat, Ticket ticket) {
+        Stat before = node.stat;
+        learn(node, stat, ticket);
+        outdateIfUnlike(node, before);
+    }
+
+    /** Follows such a change. Its answer may have shown another client's write, which the feed will then not count as new. */
+    public synchronized void outdateIfUnlike(Node node, Stat before) {
+        if (!Stats.haveSameContent(before, node.stat) || !Stats.haveSameRights(before, node.stat)) {
+            outdated.attributes(node);
+        }
     }
 
     /**
@@ -509,7 +529,7 @@ public final class Cache {
 
     /** The feed tells only of entries that the user could find by listing, from the mounted directory down. */
     public synchronized boolean tellsOfEntries(Node directory) {
-        return table.firstOnWay(directory, passed -> !isListable(passed)) == null;
+        return table.firstOnWay(directory, passed -> passed.fate == Fate.GONE || !isListable(passed)) == null;
     }
 
     private boolean isListable(Node directory) {
@@ -795,7 +815,7 @@ public final class Cache {
             lose(link, after == null ? Instant.now() : after.ctime(), ticket);
             if (file != null && current) {
                 // The loss of the name has outdated the ticket, and nothing else has.
-                learn(link.node, file, ticket());
+                learnUnshown(link.node, file, ticket());
             }
         }
         recent.note(directory.inode);
@@ -849,7 +869,7 @@ public final class Cache {
                 distrust(link);
             }
         }
-        learn(moved, stat, ticket);
+        learnUnshown(moved, stat, ticket);
         recent.note(moved.inode);
         notifyAll();
         int back = exchange ? left : 0;
@@ -982,12 +1002,19 @@ public final class Cache {
             dropAll();
             return true;
         }
-        boolean movedStrays = stat.isDirectory() && from != null && table.moveStrays(from, to);
+        List<Node> strays = stat.isDirectory() && from != null ? table.moveStrays(from, to) : List.of();
         boolean lost = from != null && !echoes.remove(new Echo(revision, false, stat.inode(), from.name()));
         boolean got = to != null && !echoes.remove(new Echo(revision, true, stat.inode(), to.name()));
         List<Link> links = node != null && (lost || got) ? List.copyOf(node.links) : null;
         if (from != null && lost) {
             lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS, revision);
+        }
+        if (to == null) {
+            // A directory may have been moved to where the feed doesn't see it.
+            strays.forEach(this::distrustBelow);
+            if (lost && node != null && hasEntries(node)) {
+                distrustBelow(node);
+            }
         }
         if (to != null && got) {
             gotName(table.live(stat.inode()), table.live(change.parent()), to);
@@ -1002,7 +1029,7 @@ public final class Cache {
                 dropAll();
             }
         }
-        return movedStrays
+        return !strays.isEmpty()
                 || (node != null
                         && links != null
                         && (!links.equals(node.links) || (links.isEmpty() && node.fate != Fate.REMOVED_HERE)));

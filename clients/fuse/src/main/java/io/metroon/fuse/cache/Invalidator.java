@@ -68,8 +68,12 @@ public final class Invalidator implements Cache.Outdated {
         pages = new Lane<>((node, again) -> kernel.dropPages(node.id), node -> false);
         // The second time the name may be that of a new entry.
         names = new Lane<>(
-                (name, again) -> kernel.dropName(
-                        name.where.directory(), name.where.name().toBytes(), name.gone && !again),
+                (name, again) -> {
+                    kernel.dropName(name.where.directory(), name.where.name().toBytes(), name.gone && !again);
+                    if (again && !name.gone) {
+                        reattach(name.node);
+                    }
+                },
                 name -> cache.get().isInKernel(name.node));
     }
 
@@ -94,6 +98,12 @@ public final class Invalidator implements Cache.Outdated {
         if (!files.hasWritten(written)) {
             content(node);
         }
+    }
+
+    @Override
+    public void setBack(Node node, Stat restored) {
+        files.setBack(restored);
+        content(node);
     }
 
     /** For a file whose pages may have bytes that the cluster has refused. Takes no lock of the mount. */
@@ -167,6 +177,20 @@ public final class Invalidator implements Cache.Outdated {
                 kernel.dropPages(node.id);
             }
             dropNames(node, false);
+        }
+        later(AGAIN, () -> nodes.forEach(this::reattach));
+    }
+
+    /**
+     * An old kernel takes a dropped name from programs too, so getcwd(2) fails below it until it is looked up again. A moment after the drop, the
+     * kernel knows only the directories that are in use.
+     */
+    private void reattach(Node node) {
+        if (!kernel.canExpireNames()
+                && node.stat.isDirectory()
+                && cache.get().isInKernel(node)
+                && !cache.get().isGone(node)) {
+            moved(node);
         }
     }
 

@@ -205,15 +205,15 @@ public final class NodeTable {
         }
     }
 
-    /** Lets the nodes without a link follow a directory above them, which is deleted if it goes nowhere. Returns whether there were any. */
-    boolean moveStrays(MetroonPath from, @Nullable MetroonPath to) {
-        boolean any = false;
+    /** Lets the nodes without a link follow a directory above them, which is deleted if it goes nowhere. Returns them. */
+    List<Node> moveStrays(MetroonPath from, @Nullable MetroonPath to) {
+        List<Node> moved = new ArrayList<>();
         for (Node node : List.copyOf(strays)) {
             MetroonPath path = node.stray;
             if (path == null || !path.startsWith(from) || path.equals(from)) {
                 continue;
             }
-            any = true;
+            moved.add(node);
             if (to == null) {
                 setStray(node, path, Fate.GONE);
             } else {
@@ -221,7 +221,7 @@ public final class NodeTable {
                         to.encoded() + path.encoded().substring(from.encoded().length()));
             }
         }
-        return any;
+        return moved;
     }
 
     /** Drops a node that nothing needs, if it is evicted or can't be found again. False if it stays. */

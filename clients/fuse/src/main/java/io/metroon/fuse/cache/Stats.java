@@ -86,16 +86,20 @@ public final class Stats {
                 && Objects.equals(one.xattrs().get(list), other.xattrs().get(list));
     }
 
+    /** Compares the times of access and modification too. The cache works out those of a directory, but not its version. */
+    static boolean haveSameContent(Stat one, Stat other) {
+        return (one.isDirectory() || (one.contentVersion() == other.contentVersion() && one.size() == other.size()))
+                && one.atime().equals(other.atime())
+                && one.mtime().equals(other.mtime());
+    }
+
     /** Whether one more hard link explains all differences that the kernel can see. */
     static boolean hasOnlyGainedName(Stat before, Stat after) {
         return after.nlink() == before.nlink() + 1
                 && !after.isDirectory()
-                && after.contentVersion() == before.contentVersion()
-                && after.size() == before.size()
+                && haveSameContent(before, after)
                 && after.mode() == before.mode()
                 && haveSameRights(before, after)
-                && after.atime().equals(before.atime())
-                && after.mtime().equals(before.mtime())
                 && after.xattrs().equals(before.xattrs());
     }
 

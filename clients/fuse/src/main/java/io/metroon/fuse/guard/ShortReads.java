@@ -139,6 +139,11 @@ public final class ShortReads implements KernelCache {
     }
 
     @Override
+    public boolean canExpireNames() {
+        return kernel.canExpireNames();
+    }
+
+    @Override
     public boolean prune(List<Long> nodes) {
         return kernel.prune(nodes);
     }

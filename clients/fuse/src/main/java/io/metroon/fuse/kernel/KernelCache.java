@@ -32,6 +32,11 @@ public interface KernelCache {
      */
     void dropName(long directory, byte[] name, boolean gone);
 
+    /** Whether {@link #dropName} can leave a name to the programs that use it, as from Linux 6.5 on. */
+    default boolean canExpireNames() {
+        return true;
+    }
+
     /** Asks the kernel to forget those of these nodes that no program uses. False if it is too old for that. */
     boolean prune(List<Long> nodes);
 }

@@ -43,7 +43,7 @@ record Notifications(Channel channel, Handshake agreed, Executor gate) implement
 
     @Override
     public void dropName(long directory, byte[] name, boolean gone) {
-        int flags = gone || !agreed.canExpire() ? 0 : EXPIRE_ONLY;
+        int flags = gone || !canExpireNames() ? 0 : EXPIRE_ONLY;
         send(
                 INVAL_ENTRY,
                 17 + name.length,
@@ -52,6 +52,11 @@ record Notifications(Channel channel, Handshake agreed, Executor gate) implement
                         .putInt(flags)
                         .put(name)
                         .put((byte) 0));
+    }
+
+    @Override
+    public boolean canExpireNames() {
+        return agreed.canExpire();
     }
 
     @Override

@@ -115,11 +115,6 @@ public final class FileHandles implements Operations.Files<Request> {
     public Opened open(Request request, long id, int flags, boolean clearsSetId) {
         boolean truncates = (flags & O_TRUNC) != 0;
         Node node = truncates || (flags & O_ACCMODE) != 0 ? inodes.writable(id) : cache.node(id);
-        if ((flags & O_EXEC) != 0
-                && !inodes.owners().servesManyUsers()
-                && !inodes.owners().allows(node.stat, 1)) {
-            throw Errno.EACCES.exception();
-        }
         OpenOptions options = truncates ? options(flags).truncate() : options(flags);
         if (truncates) {
             dropPrivileges(request, node, clearsSetId);
@@ -129,7 +124,7 @@ public final class FileHandles implements Operations.Files<Request> {
                 () -> remote.changing(() -> {
                     Optional<OpenFile> cached = bounded.open(request, node);
                     if (cached.isPresent()) {
-                        return add(nextHandle(), node, cached.get(), flags);
+                        return add(nextHandle(), node, requireExecutable(cached.get(), node.stat, flags), flags);
                     }
                     Stat before = node.stat;
                     Ticket ticket = cache.ticket();
@@ -149,8 +144,19 @@ public final class FileHandles implements Operations.Files<Request> {
                     if (stat.version() != before.version()) {
                         kernel.dropAttributes(node.id);
                     }
-                    return add(nextHandle(), node, file, flags);
+                    return add(nextHandle(), node, requireExecutable(file, stat, flags), flags);
                 }));
+    }
+
+    /** The cluster takes the start of a program for a read. Closes the file if it is refused. */
+    private OpenFile requireExecutable(OpenFile file, Stat stat, int flags) {
+        if ((flags & O_EXEC) != 0
+                && !inodes.owners().servesManyUsers()
+                && !inodes.owners().allows(stat, 1)) {
+            file.close();
+            throw Errno.EACCES.exception();
+        }
+        return file;
     }
 
     @Override
@@ -452,7 +458,10 @@ public final class FileHandles implements Operations.Files<Request> {
         }
     }
 
-    /** The owners that are left are the open file itself: those of flock(2) and of F_OFD_SETLK. */
+    /**
+     * The owners that are left are the open file itself: those of flock(2) and of F_OFD_SETLK. The close ends their locks, unless a later open has
+     * locked as the same owner. That is the address of the kernel's open file, which it can use again before it sends the release.
+     */
     @Override
     public void release(long number) {
         Handle handle = handle(number);
@@ -461,11 +470,7 @@ public final class FileHandles implements Operations.Files<Request> {
             closing.putIfAbsent(number, new Closing(handle.node));
         }
         try {
-            change(handle, file -> {
-                try (file) {
-                    handle.owners.forEach(owner -> file.unlockAll(owner.id, owner.flock));
-                }
-            });
+            change(handle, OpenFile::close);
         } finally {
             count(handle, -1);
             if (!handle.owners.isEmpty()) {

@@ -231,8 +231,14 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         ALL
     }
 
-    /** Makes a change that depends on the attributes. */
+    /** Makes a change that depends on the attributes. The kernel need not get them with the reply. */
     public void update(Guard guard, Node node, Function<Stat, Attributes> change, Basis basis) {
+        Stat before = node.stat;
+        setFrom(guard, node, change, basis);
+        cache.outdateIfUnlike(node, before);
+    }
+
+    private void setFrom(Guard guard, Node node, Function<Stat, Attributes> change, Basis basis) {
         if (basis == Basis.NOTHING) {
             set(guard, node, change.apply(remote.stat(node)));
             return;

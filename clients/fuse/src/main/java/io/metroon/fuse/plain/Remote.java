@@ -138,6 +138,10 @@ public class Remote implements Feed.OwnChanges {
                 }
             }
         }
+        return atHandle(guard, node, call);
+    }
+
+    private <T> T atHandle(Guard guard, Node node, Function<MetroonPath, T> call) {
         return at(
                 guard,
                 node,
@@ -199,6 +203,12 @@ public class Remote implements Feed.OwnChanges {
         try {
             return refresh(Guard.NONE, node);
         } catch (ErrnoException failed) {
+            if (failed.errno() == Errno.EACCES && node.opens > 0) {
+                // A directory above it was closed, which is no concern of those who have it open.
+                return hasHandle(node)
+                        ? read(node, () -> atHandle(Guard.NONE, node, this::getStat))
+                        : merged(node, node.stat);
+            }
             if (failed.errno() != Errno.ESTALE || node.opens == 0) {
                 throw failed;
             }
@@ -210,8 +220,16 @@ public class Remote implements Feed.OwnChanges {
 
     /** As {@link #stat}, but always from the cluster. */
     public Stat refresh(Guard guard, Node node) {
+        return read(node, () -> atFile(guard, node, this::getStat));
+    }
+
+    private Outcome.Done getStat(MetroonPath path) {
+        return client.execute(new Operation.GetStat(path, false));
+    }
+
+    private Stat read(Node node, Supplier<Outcome.Done> request) {
         Ticket ticket = cache.ticket();
-        Outcome.Done done = atFile(guard, node, path -> client.execute(new Operation.GetStat(path, false)));
+        Outcome.Done done = request.get();
         if (!node.is(done.entry())) {
             throw Errno.ESTALE.exception();
         }
@@ -253,7 +271,7 @@ public class Remote implements Feed.OwnChanges {
     }
 
     Outcome.Done statOf(Guard guard, Node parent, Octets name) {
-        return at(guard, parent, path -> client.execute(new Operation.GetStat(path.resolve(name), false)));
+        return at(guard, parent, path -> getStat(path.resolve(name)));
     }
 
     /** As {@link #at}, for a page of a directory's names. */

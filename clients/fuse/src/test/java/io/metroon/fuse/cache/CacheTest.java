@@ -60,6 +60,9 @@ class CacheTest {
                 public void contentUnlessOwn(Node node, Stat written) {}
 
                 @Override
+                public void setBack(Node node, Stat restored) {}
+
+                @Override
                 public void moved(Node directory) {}
 
                 @Override
@@ -132,10 +135,17 @@ class CacheTest {
     @Test
     void echoesOfOwnChanges_dropNothing_howeverLateTheyCome() {
         Node directory = made(A, 2);
-        cache.created(directory, A, file(3, 12), cache.ticket());
+        Node file = cache.created(directory, A, file(3, 12), cache.ticket()).node();
         cache.renamed(
-                directory, A, directory, B, false, file(3, 13), cache.ticket().changedAt(13));
-        cache.renamed(root, A, root, B, false, directory(2, 14), cache.ticket().changedAt(14));
+                directory,
+                A,
+                directory,
+                B,
+                false,
+                renamed(file, 13),
+                cache.ticket().changedAt(13));
+        cache.renamed(
+                root, A, root, B, false, renamed(directory, 14), cache.ticket().changedAt(14));
 
         tell(Kind.CREATED, null, "/m/a", 1, directory(2, 11));
         tell(Kind.CREATED, null, "/m/a/a", 2, file(3, 12));
@@ -179,6 +189,50 @@ class CacheTest {
         assertThat(dropped).isEqualTo(expected == null ? List.of() : List.of(expected));
     }
 
+    @ParameterizedTest
+    @CsvSource({"rename, false", "rename, true", "unlink, false", "unlink, true"})
+    void anAnswerThatTheKernelDoesNotGet_dropsItsAttributes_ifItShowsAnotherClientsWrite(String call, boolean written) {
+        Stat linked = stat(2, EntryType.FILE, 1, 2);
+        cache.found(root, A, linked, cache.ticket());
+        cache.found(root, B, linked, cache.ticket());
+        Stat after = changed(linked, 3, written ? 2 : 1, call.equals("rename") ? 2 : 1);
+
+        if (call.equals("rename")) {
+            cache.renamed(
+                    root, A, root, Octets.of("c"), false, after, cache.ticket().changedAt(3));
+        } else {
+            cache.removed(root, A, null, after, cache.ticket().changedAt(3));
+        }
+
+        assertThat(dropped).isEqualTo(written ? List.of("attributes 2") : List.of());
+    }
+
+    private static Stat renamed(Node node, long version) {
+        return changed(node.stat, version, node.stat.contentVersion(), node.stat.nlink());
+    }
+
+    /** With the times of access and modification of before. */
+    private static Stat changed(Stat old, long version, long contentVersion, int links) {
+        return new Stat(
+                old.path(),
+                old.inode(),
+                old.type(),
+                old.size(),
+                old.mode(),
+                old.owner(),
+                old.group(),
+                old.atime(),
+                old.mtime(),
+                Instant.ofEpochSecond(version),
+                version,
+                contentVersion,
+                links,
+                false,
+                null,
+                Map.of(),
+                null);
+    }
+
     @Test
     void equalRenamesOfABusyDirectory_areAllKnownAsEchoes() {
         Node directory = made(A, 2);
@@ -187,7 +241,13 @@ class CacheTest {
             Ticket ticket = cache.ticket();
             cache.created(directory, Octets.of("f" + i), file(3 + i, 1), cache.ticket());
             cache.renamed(
-                    root, i == 1 ? B : A, root, i == 1 ? A : B, false, directory(2, 12 + i), ticket.changedAt(12 + i));
+                    root,
+                    i == 1 ? B : A,
+                    root,
+                    i == 1 ? A : B,
+                    false,
+                    renamed(directory, 12 + i),
+                    ticket.changedAt(12 + i));
         }
 
         for (int i = 0; i < 3; i++) {
