@@ -7,9 +7,14 @@ import io.metroon.fuse.cache.Feed;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Flow;
+import java.util.function.Consumer;
 
 /** A change feed that a test can hold back, and in which it can replace changes by a gap. */
 final class LateFeed implements Feed.Source {
+    /** Tells the mount that the stream has ended. */
+    volatile Runnable broken = () -> {};
+
+    private volatile Consumer<WatchEvent> subscriber = event -> {};
     private final MetroonClient client;
     private final Queue<Runnable> held = new ArrayDeque<>();
     private boolean holding;
@@ -30,6 +35,12 @@ final class LateFeed implements Feed.Source {
         }
     }
 
+    /** Begins as a new stream does that has nothing to catch up on. */
+    synchronized void resume(long revision) {
+        subscriber.accept(new WatchEvent.Progress(revision));
+        release();
+    }
+
     synchronized void loseNext() {
         losesNext = true;
     }
@@ -45,9 +56,11 @@ final class LateFeed implements Feed.Source {
 
     @Override
     public Flow.Publisher<WatchEvent> watch(MetroonPath path, long after, Runnable broken) {
+        this.broken = broken;
         return mount -> client.watch(path, after, broken).subscribe(new Flow.Subscriber<WatchEvent>() {
             @Override
             public void onSubscribe(Flow.Subscription subscription) {
+                subscriber = mount::onNext;
                 mount.onSubscribe(subscription);
             }
 

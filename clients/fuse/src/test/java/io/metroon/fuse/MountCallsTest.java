@@ -198,6 +198,38 @@ class MountCallsTest {
         files.lock(rival, other);
     }
 
+    /** The mount waits only a moment for the release, so a busy machine may need several tries. */
+    @Tag("full")
+    @Test
+    void aLateRelease_endsItsOwnRanges_beforeANewOpenWithTheSameOwnerLocksOthers() {
+        AtomicLong tries = new AtomicLong();
+        await().pollInSameThread()
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> isFreeAfterALateRelease("lock" + tries.incrementAndGet()));
+    }
+
+    private boolean isFreeAfterALateRelease(String name) throws InterruptedException {
+        rest.createFile("/" + name);
+        Operations.Files<Caller> files = here.operations().files();
+        long first = kernel.open(ROOT, name, ModelKernel.O_RDWR).handle();
+        files.lock(first, new Lock(7, false, LockType.EXCLUSIVE, 0, 0, 1));
+        files.flush(first, 0);
+        long second = kernel.open(ROOT, name, ModelKernel.O_RDWR).handle();
+        Thread locking = new Thread(() -> files.lock(second, new Lock(7, false, LockType.EXCLUSIVE, 1, 1, 1)));
+
+        here.network.holdChanges();
+        locking.start();
+        await().pollInterval(Duration.ofMillis(1))
+                .atMost(Duration.ofSeconds(20))
+                .until(() -> here.network.holds() || locking.getState() == Thread.State.TIMED_WAITING);
+        here.network.release();
+        files.release(first);
+        locking.join();
+
+        return files.conflict(second, new Lock(8, false, LockType.EXCLUSIVE, 0, 0, 2))
+                .isEmpty();
+    }
+
     @Tag("full")
     @Test
     void aProgramThatLeaksDescriptors_getsEnfile_untilOneIsClosed() {

@@ -81,6 +81,22 @@ class UntoldChangesTest {
         kernel.close(log);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"/m/run", "/m/run/d/log"})
+    void anOpenFile_showsItsChanges_afterItHasLeftTheMountInAGap(String moved) {
+        Descriptor log = kernel.open(ROOT, "run/d/log", ModelKernel.O_RDWR);
+        here.catchUp();
+        here.feed.hold();
+        here.feed.loseNext();
+        rest.rename(moved, "/out/moved");
+
+        for (int size = 2; size <= 4; size++) {
+            append("/m/run/d/log".replace(moved, "/out/moved"));
+            awaitSize(size, () -> kernel.stat(log).size());
+        }
+        kernel.close(log);
+    }
+
     @Test
     void aFileThatWasChangedOutsideTheMount_isShownAsItReturns() {
         assertThat(kernel.stat(ROOT, "run/d/log").size()).isEqualTo(1);
@@ -115,5 +131,21 @@ class UntoldChangesTest {
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> kernel.walks.contains(List.of(Octets.of("run"), Octets.of("d"))));
+    }
+
+    /** The first walk fails if the outage outlasts the mount's timeout. */
+    @Test
+    void afterAnOutage_anOldKernelIsMadeToFindTheWorkingDirectoryOnceMore() {
+        List<Octets> path = List.of(Octets.of("run"), Octets.of("d"));
+        kernel.expiresNames = false;
+        kernel.chdir(ROOT, "run/d");
+        here.catchUp();
+        here.feed.hold();
+        here.feed.broken.run();
+        await().atMost(Duration.ofSeconds(20)).until(() -> kernel.walks.remove(path));
+
+        here.feed.resume(rest.stat("/m/mark").version());
+
+        await().atMost(Duration.ofSeconds(20)).until(() -> kernel.walks.contains(path));
     }
 }

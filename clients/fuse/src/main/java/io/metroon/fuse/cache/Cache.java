@@ -85,6 +85,9 @@ public final class Cache {
 
         void everything();
 
+        /** The feed keeps up again. */
+        void resumed();
+
         /** The table is above its bound: call {@link #evict}. */
         void crowded();
     }
@@ -524,7 +527,7 @@ public final class Cache {
 
     private boolean isWatched(Node node) {
         Link link = node.bestLink();
-        return link == null ? node == table.root : tellsOfEntries(link.directory);
+        return link == null ? node == table.root : !node.lostPath && tellsOfEntries(link.directory);
     }
 
     /** The feed tells only of entries that the user could find by listing, from the mounted directory down. */
@@ -597,6 +600,7 @@ public final class Cache {
             outdated.moved(node);
         }
         node.maybeMisplaced = false;
+        node.lostPath = false;
         link.seen = Math.max(link.seen, ticket.time());
         link.trusted |= current && tellsOfEntries(directory);
         directory.complete &= link.trusted || !node.isLive();
@@ -718,6 +722,12 @@ public final class Cache {
     public synchronized void doubt(Node node) {
         table.above(node).forEach(this::distrust);
         node.fresh = false;
+    }
+
+    /** Does not trust the attributes of an open file that only its handle leads to, until it is found again. */
+    public synchronized void losePath(Node file) {
+        file.lostPath = true;
+        file.fresh = false;
     }
 
     /** Does not trust that a directory has no other names than the known ones. */
@@ -1138,6 +1148,7 @@ public final class Cache {
             dropAll();
         } else if (!following && now) {
             recent.noteAll();
+            outdated.resumed();
         }
         following = now;
     }

@@ -163,6 +163,12 @@ public final class Invalidator implements Cache.Outdated {
         }
     }
 
+    /** A lookup during the outage may have failed. */
+    @Override
+    public void resumed() {
+        later(Duration.ZERO, () -> cache.get().nodes().forEach(this::reattach));
+    }
+
     private void sweep() {
         sweepWanted.set(false);
         List<Node> nodes = cache.get().nodes();

@@ -82,7 +82,10 @@ public final class Node {
     /** Whether this directory may have moved without an event, in a gap of the feed or by a restore, and has not been looked up since. */
     public volatile boolean maybeMisplaced;
 
-    /** A revision by which that had happened; the largest number if none is known. */
+    /** Whether the cluster has not found this open file at its path, and it has not been looked up since. It may have left the mount in a gap. */
+    boolean lostPath;
+
+    /** A revision by which it had {@link #moved}; the largest number if none is known. */
     public volatile long movedVersion;
     /** A bit for the hash of each name that this directory has lost so. */
     volatile long lostNames;

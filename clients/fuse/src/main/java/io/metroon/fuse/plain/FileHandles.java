@@ -90,9 +90,9 @@ public final class FileHandles implements Operations.Files<Request> {
     /** An open file, with those who have taken locks through it. */
     private record Handle(Node node, OpenFile file, boolean writes, Set<Owner> owners) {}
 
-    private record Closing(Node node, CompletableFuture<Handle> released) {
-        Closing(Node node) {
-            this(node, new CompletableFuture<>());
+    private record Closing(Node node, Set<Owner> owners, CompletableFuture<Handle> released) {
+        Closing(Handle handle) {
+            this(handle.node, handle.owners, new CompletableFuture<>());
         }
     }
 
@@ -433,7 +433,7 @@ public final class FileHandles implements Operations.Files<Request> {
             // Only now, so that the release or the next process ends the locks if this has not.
             handle.owners.remove(new Owner(lockOwner, false));
             if (!handle.owners.isEmpty()) {
-                closing.put(number, new Closing(handle.node));
+                closing.put(number, new Closing(handle));
             }
         }
     }
@@ -467,7 +467,7 @@ public final class FileHandles implements Operations.Files<Request> {
         Handle handle = handle(number);
         open.remove(number);
         if (!handle.owners.isEmpty()) {
-            closing.putIfAbsent(number, new Closing(handle.node));
+            closing.putIfAbsent(number, new Closing(handle));
         }
         try {
             change(handle, OpenFile::close);
@@ -580,7 +580,12 @@ public final class FileHandles implements Operations.Files<Request> {
             cache.learnOwn(node, handle.file.stat());
             return;
         }
-        handle.owners.add(new Owner(lock.owner(), lock.flock()));
+        Owner owner = new Owner(lock.owner(), lock.flock());
+        if (!handle.owners.contains(owner)) {
+            // A closed open may have had this owner, and this one would inherit its ranges.
+            awaitReleases(number, other -> other.owners.contains(owner));
+            handle.owners.add(owner);
+        }
         Ticket ticket = cache.ticket();
         Function<OpenFile, Boolean> take = file -> {
             file.awaitHandle();
@@ -606,12 +611,17 @@ public final class FileHandles implements Operations.Files<Request> {
         if (isFree.test(answer)) {
             return answer;
         }
+        awaitReleases(asking, other -> true);
+        return unlocked.get() == before ? answer : request.get();
+    }
+
+    /** For some other opens of the same file. */
+    private void awaitReleases(long asking, Predicate<Closing> wanted) {
         Node node = node(asking);
         Map<Long, Closing> others = new HashMap<>(closing);
         others.remove(asking);
-        others.values().removeIf(one -> one.node != node);
+        others.values().removeIf(one -> one.node != node || !wanted.test(one));
         awaitReleases(others);
-        return unlocked.get() == before ? answer : request.get();
     }
 
     /**

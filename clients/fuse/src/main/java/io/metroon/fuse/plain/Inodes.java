@@ -195,7 +195,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
         if (!clears || node.isNew()) {
             return set(request.guard(), node, wanted(request.caller(), node, changes));
         }
-        update(request.guard(), node, seen -> wanted(request.caller(), node, changes, () -> seen), Basis.MODE);
+        setFrom(request.guard(), node, seen -> wanted(request.caller(), node, changes, () -> seen), Basis.MODE);
         return remote.merged(node, node.stat);
     }
 

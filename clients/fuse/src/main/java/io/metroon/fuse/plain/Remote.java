@@ -136,6 +136,7 @@ public class Remote implements Feed.OwnChanges {
                 if (failed.errno() != Errno.ESTALE || !hasHandle(node)) {
                     throw failed;
                 }
+                cache.losePath(node);
             }
         }
         return atHandle(guard, node, call);

@@ -71,6 +71,9 @@ class CacheTest {
                 }
 
                 @Override
+                public void resumed() {}
+
+                @Override
                 public void crowded() {
                     crowded = true;
                 }
