@@ -731,8 +731,9 @@ public final class Namespace implements AutoCloseable {
     private void continueAt(StateHeader head) {
         dropPrepared();
         reads.clear();
+        // First the changes, or a reader of the new state would miss the gap.
+        changes.reset(head.revision());
         state = store.publish(resume(head));
-        changes.reset(state.revision());
         chunks.replaced(state.revision());
     }
 

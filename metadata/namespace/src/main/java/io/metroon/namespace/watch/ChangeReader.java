@@ -121,7 +121,7 @@ final class ChangeReader {
                         : new Reply.Changes(told, through, false);
             }
             for (LoggedRevision revision : slice) {
-                if (changesRights(revision)) {
+                if (changesRights(revision) || hidesAChangeAbove(revision)) {
                     // What the caller can see is now something else.
                     return told.isEmpty()
                             ? new Reply.Changes(List.of(), revision.number(), true)
@@ -147,6 +147,20 @@ final class ChangeReader {
     private boolean changesRights(LoggedRevision revision) {
         return (caller != null && revision.rights().concern(caller))
                 || (limited != null && revision.changes().stream().anyMatch(this::opensOrClosesTheWay));
+    }
+
+    /** Whether a directory above a token's scope was moved or restored, which the token may not be told. */
+    private boolean hidesAChangeAbove(LoggedRevision revision) {
+        return scope != TreeView.ROOT
+                && revision.changes().stream()
+                        .anyMatch(change -> isHiddenAbove(change, change.from()) || isHiddenAbove(change, change.to()));
+    }
+
+    private boolean isHiddenAbove(ChangeEvent change, @Nullable Spot spot) {
+        return spot != null
+                && spot.depth() < watched.size()
+                && concerns(change, spot)
+                && !isInScope(change, spot.directory());
     }
 
     private boolean opensOrClosesTheWay(ChangeEvent change) {

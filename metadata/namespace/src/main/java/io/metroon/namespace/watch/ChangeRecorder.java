@@ -87,7 +87,9 @@ final class ChangeRecorder implements TreeObserver {
         if (step == Step.ROLLBACK && paths != null) {
             paths.forget();
         }
-        if (step == Step.ROLLBACK && changes.size() > savedChanges) {
+        if (step == Step.ROLLBACK && dropped) {
+            directories.clear();
+        } else if (step == Step.ROLLBACK && changes.size() > savedChanges) {
             changes.subList(savedChanges, changes.size()).clear();
             messageBytes = savedMessageBytes;
             // They may have been noted as the undone changes left them.

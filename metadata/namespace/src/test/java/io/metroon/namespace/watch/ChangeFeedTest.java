@@ -312,6 +312,26 @@ class ChangeFeedTest {
         assertThat(tester.refused(ofDirectory).code()).isEqualTo(ErrorCode.EAUTH);
     }
 
+    /** So does a rollback of that directory. */
+    @Test
+    void aTokenForADirectory_getsAGap_whenOneAboveItLeavesAndComesBack() {
+        tester.must(directory("/up"), directory("/up/d"), directory("/up/beside"));
+        tester.run(new Command.Account(new AccountChange.PutUser(Caller.ROOT, true, List.of(), bytes("hash"))));
+        AccountChange.CreateToken create = new AccountChange.CreateToken(new byte[32], path("/up/d"), true, 0, "test");
+        long token = tester.apply(new Command.As(ROOT, new Command.Account(create)), null)
+                .revision();
+        Query query =
+                new Query.As(new Caller(Caller.ROOT, List.of(), 0, token), new Query.GetChanges(path("/up/d"), token));
+
+        tester.run(new Command.As(ROOT, rename("/up/beside", "/beside", RenameMode.NOREPLACE)));
+        assertThat(((Reply.Changes) tester.ask(query)).gap()).isFalse();
+
+        tester.run(new Command.As(ROOT, rename("/up", "/away", RenameMode.NOREPLACE)));
+        tester.run(new Command.As(ROOT, file("/away/d/f")));
+        tester.run(new Command.As(ROOT, rename("/away", "/up", RenameMode.NOREPLACE)));
+        assertThat(((Reply.Changes) tester.ask(query)).gap()).isTrue();
+    }
+
     @Test
     void aChangeOfAUsersRights_isAGapForThatUser_andWakesItsWatcher() {
         tester.must(directory("/d"));
@@ -458,23 +478,35 @@ class ChangeFeedTest {
         assertThat(log.after(201, 5)).isEmpty();
     }
 
+    private static Stream<Command.Create> tooManyChanges() {
+        return IntStream.range(0, 12)
+                .mapToObj(i -> new Command.Create(
+                        path("/top" + i + "/d".repeat(900)),
+                        EntryType.DIRECTORY,
+                        null,
+                        true,
+                        Attributes.NONE,
+                        Command.IfExists.REFUSE,
+                        Condition.NONE));
+    }
+
+    @Test
+    @Tag("full")
+    void aRefusedTransactionWithTooManyChanges_leavesThePathsOfLaterChangesAsTheyAre() {
+        tester.must(directory("/a"));
+        List<Command> operations = new ArrayList<>(List.of(rename("/a", "/b", RenameMode.NOREPLACE), file("/b/f")));
+        tooManyChanges().limit(3).forEach(operations::add);
+        operations.add(file("/b/f"));
+        tester.refused(new Command.Transaction(operations));
+
+        assertThat(heard("/a", file("/a/g"))).containsExactly("created null /a/g");
+    }
+
     @Test
     @Tag("full")
     void anEntryWithTooManyChanges_isAGap_andLaterOnesAreToldAgain() {
-        List<Command.Keyed> items = new ArrayList<>();
-        for (int i = 0; i < 12; i++) {
-            String deep = "/top" + i + "/d".repeat(900);
-            items.add(new Command.Keyed(
-                    new Command.Create(
-                            path(deep),
-                            EntryType.DIRECTORY,
-                            null,
-                            true,
-                            Attributes.NONE,
-                            Command.IfExists.REFUSE,
-                            Condition.NONE),
-                    null));
-        }
+        List<Command.Keyed> items =
+                tooManyChanges().map(create -> new Command.Keyed(create, null)).toList();
         long before = tester.namespace.revision();
         tester.must(new Command.Batch(items));
         long after = tester.namespace.revision();
