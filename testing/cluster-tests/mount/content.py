@@ -143,4 +143,5 @@ def main() -> None:
     print("equal")
 
 
-main()
+if __name__ == "__main__":
+    main()

@@ -140,7 +140,7 @@ def locks(first: Path, second: Path) -> None:
     with open(first / "counter", "r+b") as here, open(second / "counter", "r+b") as there:
         fcntl.lockf(here, fcntl.LOCK_EX, 10, 5)
         held = LOCK.unpack(fcntl.fcntl(there, fcntl.F_GETLK, LOCK.pack(fcntl.F_RDLCK, 0, 0, 0, 0)))
-        assert held[:4] == (fcntl.F_WRLCK, 0, 5, 10), held
+        assert held == (fcntl.F_WRLCK, 0, 5, 10, 0), held
         assert fails(lambda: fcntl.lockf(there, fcntl.LOCK_SH | fcntl.LOCK_NB, 1, 14), errno.EAGAIN)
         fcntl.lockf(there, fcntl.LOCK_EX | fcntl.LOCK_NB, 1, 15)
         # Closing any descriptor ends the locks of a process.

@@ -98,7 +98,13 @@ public final class OpenFile implements AutoCloseable {
     /** A path that leads to this file or to none. */
     public MetroonPath path() {
         OpenHandle held = handle;
-        return held != null ? held.path() : location.get().ofInode(inode);
+        return held != null ? held.path() : located();
+    }
+
+    /** A file without a name is reached through the handle of another open. */
+    private MetroonPath located() {
+        MetroonPath path = location.get();
+        return path.anchor() instanceof Anchor.Opened ? path : path.ofInode(inode);
     }
 
     /** Tells where the file is now. */
@@ -751,7 +757,7 @@ public final class OpenFile implements AutoCloseable {
 
     /** The handle, which is opened if there is none. Call it without the monitor. */
     CompletableFuture<OpenHandle> hold() {
-        MetroonPath path = location.get().ofInode(inode);
+        MetroonPath path = located();
         synchronized (calls.monitor) {
             requireUsable();
             if (handle != null) {

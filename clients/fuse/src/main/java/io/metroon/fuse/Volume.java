@@ -218,7 +218,7 @@ final class Volume {
 
         GracePeriods periods = new GracePeriods(invalidator::namesDroppedUntil);
         WholeAppends appends = new WholeAppends(inner.files(), WriteCalls::length);
-        KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods, file -> {
+        KernelPages pages = new KernelPages(inner, appends, cache, kernel, periods, invalidator, file -> {
             plain.remote().untold.addPages(file);
             invalidator.lostWrites(file);
         });

@@ -16,18 +16,24 @@ import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Created;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Translating;
 import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.Request;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the mount does for the kernel's pages, its split writes and its second walk. */
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
@@ -121,6 +127,109 @@ class KernelDataTest {
 
         assertThatThrownBy(() -> reads.admit(2, began, began)).hasMessage("ESTALE");
         reads.admit(2, began, System.nanoTime());
+    }
+
+    /** The kernel reads a page that is partly written without a read-ahead, and gives an error to the program. */
+    @Test
+    void aShortReadOfAPartlyWrittenPage_isNotRefused_unlikeThatOfAnother() {
+        rest.putContent("/f", new byte[200_000]);
+        Descriptor file = open(ModelKernel.O_RDWR);
+        rest.putContent("/f", "0123456789");
+        files.lock(file.handle(), new Lock(7, true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1));
+        machine.catchUp();
+        kernel.write(file, 0, "abc");
+
+        ByteBuffer page = ByteBuffer.allocate(4_096);
+        files.read(file.handle(), 0, page);
+
+        assertThat(page.position()).isEqualTo(10);
+        assertThatThrownBy(() -> files.read(file.handle(), 100_000, page.clear()))
+                .hasMessage("ESTALE");
+    }
+
+    /** The kernel would ignore the smaller size in a reply that one of them overtakes. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void afterAnOpenOrALockOfAFileThatWasCut_noDropIsLeft(boolean locks) {
+        kernel.writeFile(Machine.ROOT, "f", "long");
+        Descriptor file = open(ModelKernel.O_RDWR);
+        machine.catchUp();
+        rest.putContent("/f", "a");
+        machine.awaitFeed(rest.stat("/f").version());
+
+        if (locks) {
+            files.lock(file.handle(), new Lock(7, true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1));
+        } else {
+            open(ModelKernel.O_RDONLY);
+        }
+
+        kernel.droppedAttributes.clear();
+        await().during(Duration.ofMillis(200)).until(() -> !kernel.droppedAttributes.contains(file.node()));
+    }
+
+    /** A drop makes the kernel write mapped pages back. */
+    @Test
+    void mappedPages_areWrittenBackBeforeAnOpenEmptiesTheFile() {
+        Descriptor mapped = open(ModelKernel.O_RDWR);
+        kernel.write(mapped, 0, "one");
+        files.sync(mapped.handle());
+        machine.feed.hold();
+        AtomicBoolean dirty = new AtomicBoolean(true);
+        kernel.onDroppedPages = () -> {
+            if (dirty.getAndSet(false)) {
+                kernel.writeBack(mapped, "two");
+            }
+        };
+
+        kernel.close(open(ModelKernel.O_WRONLY | ModelKernel.O_TRUNC));
+        kernel.close(mapped);
+
+        assertThat(dirty).isFalse();
+        assertThat(rest.readString("/f")).isEmpty();
+    }
+
+    /** cp skips what a seek calls a hole. */
+    @Test
+    void mappedPages_areWrittenBackBeforeASeekForData() {
+        Descriptor mapped = open(ModelKernel.O_RDWR);
+        kernel.truncate(Machine.ROOT, "f", 1 << 20);
+        machine.catchUp();
+        long reader = open(ModelKernel.O_RDONLY).handle();
+        kernel.onDroppedPagesFrom = () -> kernel.writeBack(mapped, "data");
+
+        assertThat(files.seek(reader, 0, false)).isZero();
+    }
+
+    /** As through /proc/self/fd. */
+    @Test
+    void aFileWithoutAName_isOpenedAgainForReading_andOutlivesItsFirstOpen() {
+        rest.putContent("/f", new byte[2 << 20]);
+        Descriptor first = open(ModelKernel.O_RDWR);
+        kernel.remove(Machine.ROOT, "f", false);
+
+        long again = files.open(Machine.ROOT, first.node(), ModelKernel.O_RDONLY, false)
+                .handle();
+        kernel.close(first);
+
+        ByteBuffer into = ByteBuffer.allocate(10);
+        files.read(again, 1 << 20, into);
+        assertThat(into.position()).isEqualTo(10);
+    }
+
+    @Test
+    void aTestForALock_namesTheHoldersProcess_onlyIfItIsOnThisMachine() throws IOException {
+        long holder = open(ModelKernel.O_RDWR).handle();
+        files.lock(holder, new Lock(7, false, LockType.EXCLUSIVE, 0, 0, 1234));
+        Lock wanted = new Lock(8, false, LockType.SHARED, 0, 0, 1);
+
+        assertThat(files.conflict(open(ModelKernel.O_RDWR).handle(), wanted).map(Lock::pid))
+                .hasValue(1234);
+        try (Machine other = new Machine(node, MetroonPath.ROOT, false, Bug.NONE)) {
+            long asking =
+                    other.kernel.open(Machine.ROOT, "f", ModelKernel.O_RDWR).handle();
+            assertThat(other.operations().files().conflict(asking, wanted).map(Lock::pid))
+                    .hasValue(0);
+        }
     }
 
     @Test

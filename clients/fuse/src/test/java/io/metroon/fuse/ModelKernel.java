@@ -74,7 +74,9 @@ final class ModelKernel implements KernelCache, Host {
     final ModelClock clock = new ModelClock();
     volatile Runnable onDroppedAttributes = () -> {};
     volatile Runnable onDroppedPages = () -> {};
+    volatile Runnable onDroppedPagesFrom = () -> {};
     volatile Runnable onDroppedName = () -> {};
+    final Set<Long> droppedAttributes = ConcurrentHashMap.newKeySet();
     final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
 
@@ -123,6 +125,7 @@ final class ModelKernel implements KernelCache, Host {
     public void dropAttributes(long node) {
         onDroppedAttributes.run();
         attributes.remove(node);
+        droppedAttributes.add(node);
     }
 
     @Override
@@ -135,6 +138,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropPagesFrom(long node, long offset) {
+        onDroppedPagesFrom.run();
         pageNotices.add("drop from " + offset);
         dropAttributes(node);
     }

@@ -45,6 +45,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
@@ -228,6 +229,40 @@ class MountCallsTest {
 
         return files.conflict(second, new Lock(8, false, LockType.EXCLUSIVE, 0, 0, 2))
                 .isEmpty();
+    }
+
+    /** An NFS server lists so. The larger directory has several pages. */
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(ints = {150, 2_500})
+    void aListingThatOpensItsDirectoryForEachPart_hasEachNameOnce_whileEarlierOnesComeAndGo(int size) {
+        List<String> names =
+                IntStream.range(0, size).mapToObj(i -> "f" + (10_000 + i)).toList();
+        rest.createDirectory("/d");
+        names.forEach(name -> rest.createFile("/d/" + name));
+        long directory = kernel.stat(ROOT, "d").inode() + Operations.ROOT;
+        Operations.Directories<Caller> directories = here.operations().directories();
+        List<String> listed = new ArrayList<>();
+
+        for (long offset = 0, part = 0; ; part++) {
+            long handle = directories.open(ROOT, directory, 0);
+            List<Map.Entry<Long, String>> taken = kernel.readDirectory(handle, offset, 80).entrySet().stream()
+                    .limit(60)
+                    .toList();
+            directories.release(handle);
+            if (taken.isEmpty()) {
+                break;
+            }
+            taken.forEach(entry -> listed.add(entry.getValue()));
+            offset = taken.get(taken.size() - 1).getKey();
+            if (part % 2 == 0) {
+                rest.delete("/d/" + listed.get(listed.size() - 1));
+            } else {
+                rest.createFile("/d/a" + part);
+            }
+        }
+
+        assertThat(listed.subList(2, listed.size())).isEqualTo(names);
     }
 
     @Tag("full")

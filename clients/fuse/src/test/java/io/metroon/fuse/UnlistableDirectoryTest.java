@@ -118,6 +118,18 @@ class UnlistableDirectoryTest {
     }
 
     @Test
+    void itsOwnAttributes_showANewEntry() {
+        root.setAttributes("/drop", Attributes.NONE.mode(0733));
+        here.catchUp();
+        int links = here.kernel.stat(ROOT, "drop").links();
+
+        root.createDirectory("/drop/new");
+        here.catchUp();
+
+        assertThat(here.kernel.stat(ROOT, "drop").links()).isEqualTo(links + 1);
+    }
+
+    @Test
     void aFileFarBelowIt_showsItsChanges() {
         root.setAttributes("/home", Attributes.NONE.mode(0711));
 

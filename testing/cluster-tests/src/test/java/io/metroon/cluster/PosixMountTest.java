@@ -137,6 +137,21 @@ class PosixMountTest {
     }
 
     @Test
+    void twoMounts_thatTakeTurns_giveTheResultsOfALocalFile() throws Exception {
+        String name = shared("turns");
+
+        assertThat(mounts.user.run(
+                        Mounts.MINUTES_MAX,
+                        Program.script("mount/turns.py"),
+                        SEED,
+                        "" + Effort.of(300, 3_000),
+                        "first/" + name,
+                        "second/" + name,
+                        mounts.directory("local-" + name).toString()))
+                .contains("equal");
+    }
+
+    @Test
     void aListWithAnEmptyMask_keepsOutWhomItNames_asTheClusterDoes() throws Exception {
         Program.require("setfacl", "setpriv");
         shared("masked");

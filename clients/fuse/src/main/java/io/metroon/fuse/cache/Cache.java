@@ -475,7 +475,8 @@ public final class Cache {
             outdated.setBack(node, stat);
         }
         setStat(node, stat);
-        node.fresh = fresh && isWatched(node);
+        // The feed tells of a directory's times only by the changes of its entries.
+        node.fresh = fresh && isWatched(node) && (!stat.isDirectory() || isListable(node));
         node.mayHaveGainedPrivileges &= stat.version() < node.toldVersion;
     }
 
@@ -730,6 +731,10 @@ public final class Cache {
         file.fresh = false;
     }
 
+    public synchronized boolean hasLostPath(Node file) {
+        return file.lostPath;
+    }
+
     /** Does not trust that a directory has no other names than the known ones. */
     public synchronized void doubtNames(Node directory, Octets name) {
         directory.absent = null;
@@ -937,6 +942,10 @@ public final class Cache {
         boolean first = directory.readAheadBy != lease;
         directory.readAheadBy = lease;
         return first;
+    }
+
+    synchronized boolean hasHeardOfChange(Node node, long afterVersion) {
+        return Math.max(node.toldVersion, node.stat.version()) > afterVersion;
     }
 
     public synchronized boolean hasFollowedTo(long revision) {

@@ -6,6 +6,8 @@ import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.KernelCache;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -13,6 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -30,6 +33,7 @@ public final class Invalidator implements Cache.Outdated {
     public static final int THREADS = 5;
 
     private static final Duration AGAIN = Duration.ofMillis(40);
+    private static final Duration DROPS_WAIT = Duration.ofSeconds(1);
     private static final int QUEUED_MAX = 32_768;
 
     private final KernelCache kernel;
@@ -123,6 +127,21 @@ public final class Invalidator implements Cache.Outdated {
     @Override
     public void name(Node node, NodeRecords.Name name, boolean gone) {
         names.add(new Name(node, name, gone));
+    }
+
+    /**
+     * Waits for the drops that are due for a node, so that none makes the kernel ignore its next reply. It ends early if the node changes again,
+     * or its thread is interrupted.
+     */
+    public void awaitDrops(Node node) {
+        long version = node.stat.version();
+        long deadline = System.nanoTime() + DROPS_WAIT.toNanos();
+        while ((attributes.holds(node) || pages.holds(node))
+                && !cache.get().hasHeardOfChange(node, version)
+                && System.nanoTime() - deadline < 0
+                && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(AGAIN.toNanos() / 20);
+        }
     }
 
     /** The time up to which the kernel has been told of all outdated names. */
@@ -253,6 +272,9 @@ public final class Invalidator implements Cache.Outdated {
         private final Predicate<T> twice;
         private Set<T> first = new LinkedHashSet<>();
         private Set<T> second = new LinkedHashSet<>();
+        /** What is being dropped, or waits for its second time. */
+        private final Set<Set<T>> taken = Collections.newSetFromMap(new IdentityHashMap<>());
+
         private boolean running;
         /** While it runs: all that was added before this time has been dropped. */
         private long doneNanos;
@@ -277,7 +299,14 @@ public final class Invalidator implements Cache.Outdated {
             return running ? doneNanos : host.clock().nanos();
         }
 
-        private synchronized void repeat(List<T> items) {
+        synchronized boolean holds(T item) {
+            return first.contains(item)
+                    || second.contains(item)
+                    || taken.stream().anyMatch(items -> items.contains(item));
+        }
+
+        private synchronized void repeat(Set<T> dropped, List<T> items) {
+            taken.remove(dropped);
             second.addAll(items);
             wake();
         }
@@ -296,6 +325,8 @@ public final class Invalidator implements Cache.Outdated {
             synchronized (this) {
                 now = first;
                 again = second;
+                taken.add(now);
+                taken.add(again);
                 first = new LinkedHashSet<>();
                 second = new LinkedHashSet<>();
             }
@@ -303,10 +334,15 @@ public final class Invalidator implements Cache.Outdated {
                 now.forEach(item -> drop.accept(item, false));
                 again.forEach(item -> drop.accept(item, true));
             } finally {
-                if (now.stream().anyMatch(twice)) {
-                    later(AGAIN, () -> repeat(now.stream().filter(twice).toList()));
+                boolean repeats = now.stream().anyMatch(twice);
+                if (repeats) {
+                    later(AGAIN, () -> repeat(now, now.stream().filter(twice).toList()));
                 }
                 synchronized (this) {
+                    taken.remove(again);
+                    if (!repeats) {
+                        taken.remove(now);
+                    }
                     running = false;
                     doneNanos = began;
                     wake();

@@ -4,6 +4,7 @@ import com.sun.jna.Platform;
 import io.metroon.client.Listing;
 import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
+import io.metroon.fuse.cache.Invalidator;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -47,6 +48,7 @@ public final class KernelPages extends Forwarding<Request> {
     private final ShortReads kernel;
     private final GracePeriods periods;
     private final Consumer<Node> lostPages;
+    private final Invalidator invalidator;
     private final PagedFiles files;
     private final Files<Request> nextFiles;
     private final Map<Long, Paged> byNode = new ConcurrentHashMap<>();
@@ -67,12 +69,14 @@ public final class KernelPages extends Forwarding<Request> {
             Cache cache,
             ShortReads kernel,
             GracePeriods periods,
+            Invalidator invalidator,
             Consumer<Node> lostPages) {
         super(next);
         this.cache = cache;
         this.nextFiles = nextFiles;
         this.kernel = kernel;
         this.periods = periods;
+        this.invalidator = invalidator;
         this.lostPages = lostPages;
         files = new PagedFiles(nextFiles);
     }
@@ -210,10 +214,19 @@ public final class KernelPages extends Forwarding<Request> {
 
         @Override
         public Opened open(Request request, long node, int flags, boolean clearsSetId) {
+            // A drop writes mapped pages back, so it must not follow the truncation.
+            boolean droppedFirst = (flags & FileHandles.O_TRUNC) != 0 && byNode.containsKey(node);
+            if (droppedFirst) {
+                kernel.dropPages(node);
+            }
             Opened opened = super.open(request, node, flags, clearsSetId);
             Node file = cache.node(node);
             boolean current = false;
-            if (!byNode.containsKey(node) && file.inKernel.leavesDropToReply()) {
+            if (droppedFirst) {
+                // Nor may the reply drop them. The kernel discards them after it.
+                file.inKernel.renewPages(file.stat, () -> {});
+                current = true;
+            } else if (!byNode.containsKey(node) && file.inKernel.leavesDropToReply()) {
                 dropping.put(opened.handle(), file.stat);
             } else {
                 current = dropOutdatedPages(file);
@@ -222,8 +235,11 @@ public final class KernelPages extends Forwarding<Request> {
             if ((flags & FileHandles.O_TRUNC) != 0) {
                 resized(node, end -> 0);
                 file.inKernel.showSize(0);
-            } else if (reads(flags)) {
-                catchUp(file);
+            } else {
+                if (reads(flags)) {
+                    catchUp(file);
+                }
+                awaitIfCut(file);
             }
             return new Opened(opened.handle(), current, opened.direct());
         }
@@ -272,6 +288,16 @@ public final class KernelPages extends Forwarding<Request> {
                     dropOutdatedPages(cache.node(open.node));
                 }
                 announce(open.node, cache.node(open.node).stat.size());
+                if (lock.type() != LockType.NONE) {
+                    awaitIfCut(cache.node(open.node));
+                }
+            }
+        }
+
+        /** No notification can lower the kernel's size, only a reply that none overtakes. Otherwise lseek(2) finds the old end. */
+        private void awaitIfCut(Node file) {
+            if (file.inKernel.sizeMax() > file.stat.size()) {
+                invalidator.awaitDrops(file);
             }
         }
 
@@ -303,10 +329,11 @@ public final class KernelPages extends Forwarding<Request> {
         public void read(long handle, long offset, ByteBuffer into) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
             noteDropped(handle, open);
-            kernel.reading(open.node, () -> read(open, handle, offset, into));
+            boolean onlyTry = kernel.isPartlyWritten(open.node, offset, into.remaining());
+            kernel.reading(open.node, onlyTry, () -> read(open, handle, offset, into, onlyTry));
         }
 
-        private void read(Open open, long handle, long offset, ByteBuffer into) {
+        private void read(Open open, long handle, long offset, ByteBuffer into, boolean onlyTry) {
             long queuedSince = periods.requestsQueuedSince();
             Node file = cache.node(open.node);
             long began = cache.clock.nanos();
@@ -315,10 +342,36 @@ public final class KernelPages extends Forwarding<Request> {
             super.read(handle, offset, into);
             long size = offset + into.position() - start;
             if (open.padded && into.hasRemaining() && size < Math.min(before, file.inKernel.sizeMax())) {
+                if (onlyTry) {
+                    kernel.pass(open.node);
+                    return;
+                }
                 kernel.admit(open.node, queuedSince, began);
                 file.inKernel.showSize(size);
                 resized(open.node, end -> Math.min(end, size));
             }
+        }
+
+        /** A hole in the cluster may have mapped pages with data, which the kernel doesn't look for. A drop writes them back. */
+        @Override
+        public long seek(long handle, long offset, boolean hole) {
+            Open open = byHandle.get(handle);
+            if (open != null && offset >= 0 && cache.node(open.node).writers > 0) {
+                long from = offset;
+                try {
+                    long found = super.seek(handle, offset, hole);
+                    if (!hole && found == offset) {
+                        return found;
+                    }
+                    from = hole ? found : offset;
+                } catch (ErrnoException failed) {
+                    if (failed.errno() != Errno.ENXIO) {
+                        throw failed;
+                    }
+                }
+                kernel.dropPagesFrom(open.node, from);
+            }
+            return super.seek(handle, offset, hole);
         }
 
         @Override
@@ -358,11 +411,10 @@ public final class KernelPages extends Forwarding<Request> {
                     }
                     throw refused;
                 }
-                // The kernel reads a page that is partly written without a read-ahead, so a size from long ago must not
-                // fail that read.
-                Node file = cache.node(open.node);
-                Optional.ofNullable(byNode.get(open.node))
-                        .ifPresent(paged -> file.inKernel.showSize(Math.max(file.stat.size(), paged.end.get())));
+                if (flags != MAPPED_PAGES && open.padded) {
+                    kernel.written(open.node, offset, written);
+                }
+                shown(open.node, written);
                 return;
             }
             super.write(request, handle, offset, from, flags, clearsSetId);

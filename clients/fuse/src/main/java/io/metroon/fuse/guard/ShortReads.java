@@ -9,6 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure that the kernel believes a read which finds that another machine has cut the file. Thread-safe.
@@ -27,9 +29,13 @@ public final class ShortReads implements KernelCache {
     /** How long they pause for a reply. */
     private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    private static final int PAGE_BYTES_MAX = 64 << 10;
+
     private final KernelCache kernel;
     private final Clock clock;
     private final Map<Long, OfFile> open = new ConcurrentHashMap<>();
+
+    private record Span(long first, long last) {}
 
     private final class OfFile {
         private long touchedNanos = clock.nanos();
@@ -37,9 +43,24 @@ public final class ShortReads implements KernelCache {
         private Moment failed = Moment.NEVER;
         private boolean retried;
         private int secondTries;
+        /** Has each offset within a page at which a write has begun or ended since the pages were dropped. */
+        private final AtomicReference<@Nullable Span> partlyWritten = new AtomicReference<>();
 
-        synchronized boolean beginSecondTry() {
-            boolean expected = !retried && clock.isBefore(pausedUntilNanos);
+        void written(long start, long end) {
+            for (long at : new long[] {start, end}) {
+                if (at % PAGE_BYTES_MAX != 0) {
+                    partlyWritten.updateAndGet(old ->
+                            old == null ? new Span(at, at) : new Span(Math.min(old.first, at), Math.max(old.last, at)));
+                }
+            }
+        }
+
+        synchronized void pause() {
+            pausedUntilNanos = clock.nanos() + REPLY_NANOS;
+        }
+
+        synchronized boolean beginSecondTry(boolean onlyTry) {
+            boolean expected = onlyTry || (!retried && clock.isBefore(pausedUntilNanos));
             secondTries += expected ? 1 : 0;
             return expected;
         }
@@ -86,10 +107,22 @@ public final class ShortReads implements KernelCache {
         open.remove(node);
     }
 
-    /** Serves a read. If it may be a second try, notifications wait for it however slow the cluster is. */
-    void reading(long node, Runnable read) {
+    /** Notes a write through the pages. */
+    public void written(long node, long start, long end) {
+        Optional.ofNullable(open.get(node)).ifPresent(file -> file.written(start, end));
+    }
+
+    /** Whether a read may be of a page that is partly written. The kernel tries that only once. */
+    public boolean isPartlyWritten(long node, long offset, int length) {
         OfFile file = open.get(node);
-        if (file == null || !file.beginSecondTry()) {
+        Span span = file == null ? null : file.partlyWritten.get();
+        return span != null && offset <= span.last && span.first < offset + length;
+    }
+
+    /** Serves a read. If it may be the last try, notifications wait for it however slow the cluster is. */
+    void reading(long node, boolean onlyTry, Runnable read) {
+        OfFile file = open.get(node);
+        if (file == null || !file.beginSecondTry(onlyTry)) {
             read.run();
             return;
         }
@@ -108,6 +141,11 @@ public final class ShortReads implements KernelCache {
         }
     }
 
+    /** The same for a read that must not fail. */
+    void pass(long node) {
+        Optional.ofNullable(open.get(node)).ifPresent(OfFile::pause);
+    }
+
     private long touched(long node) {
         Optional.ofNullable(open.get(node)).ifPresent(OfFile::touch);
         return node;
@@ -120,7 +158,13 @@ public final class ShortReads implements KernelCache {
 
     @Override
     public void dropPages(long node) {
+        OfFile file = open.get(node);
+        Span before = file == null ? null : file.partlyWritten.get();
         kernel.dropPages(touched(node));
+        if (file != null) {
+            // A write makes a new one.
+            file.partlyWritten.compareAndSet(before, null);
+        }
     }
 
     @Override

@@ -133,7 +133,7 @@ public final class FileHandles implements Operations.Files<Request> {
                             ? remote.files.open(path, options)
                             : remote.files.openLasting(path, before, node.inKernel.hasPagesOf(before.contentVersion()));
                     OpenFile file = cache.isRemoved(node)
-                            ? remote.atFile(request.guard(), node, opening)
+                            ? remote.atFile(request.guard(), node, opening.andThen(FileHandles::withHandle))
                             : remote.at(request.guard(), node, opening);
                     Stat stat = file.stat();
                     if (!node.is(stat)) {
@@ -146,6 +146,19 @@ public final class FileHandles implements Operations.Files<Request> {
                     }
                     return add(nextHandle(), node, requireExecutable(file, stat, flags), flags);
                 }));
+    }
+
+    /** Nothing else will lead to a file without a name. */
+    private static OpenFile withHandle(OpenFile file) {
+        try {
+            file.awaitHandle();
+        } catch (RefusedException refused) {
+            // As on a full disk. It still has the bytes that came with the open.
+        } catch (RuntimeException failed) {
+            file.close();
+            throw failed;
+        }
+        return file;
     }
 
     /** The cluster takes the start of a program for a read. Closes the file if it is refused. */
@@ -556,8 +569,14 @@ public final class FileHandles implements Operations.Files<Request> {
         return pastReleases(number, () -> ask(handle, file -> file.conflict(range(lock))), Optional::isEmpty)
                 .map(held -> {
                     LockType type = held.type() == RangeLock.Type.SHARED ? LockType.SHARED : LockType.EXCLUSIVE;
-                    return new Lock(held.owner(), held.flock(), type, held.start(), held.end(), held.pid());
+                    // The kernel would take the id of another machine's process for one of its own.
+                    int pid = isLocal(handle.node, new Owner(held.owner(), held.flock())) ? held.pid() : 0;
+                    return new Lock(held.owner(), held.flock(), type, held.start(), held.end(), pid);
                 });
+    }
+
+    private boolean isLocal(Node node, Owner owner) {
+        return open.values().stream().anyMatch(handle -> handle.node == node && handle.owners.contains(owner));
     }
 
     @Override

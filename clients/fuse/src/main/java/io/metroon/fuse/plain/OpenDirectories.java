@@ -37,7 +37,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An offset counts names from the beginning. An open directory keeps the pages that it has read, so an offset stays with its name while
  * others are removed. If all kept pages together pass a bound, it keeps only its last two. A seek before those lists again, and fails with
- * ESTALE if the names before them are no longer the same.
+ * ESTALE if the names before them are no longer the same. An open that begins with a seek goes on from the {@link Bookmarks}.
  *
  * <p>A listing from the cache is one page, however long. So beyond that bound, a large directory is read from the cluster, and beyond twice the
  * bound in short pages. Beyond four times the bound, no further listing begins: ENFILE.
@@ -54,6 +54,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
 
     private static final int READ = 4;
     static final int READ_AND_SEARCH = 5;
+    private static final int DOTS = 2;
     private static final int ITEM_BYTES = 88;
     private static final int TYPE_SHIFT = 12;
 
@@ -68,6 +69,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
     private final Inodes inodes;
     private final BoundedReads bounded;
     private final Map<Long, Reading> open = new ConcurrentHashMap<>();
+    private final Bookmarks bookmarks = new Bookmarks();
     private final AtomicLong handles = new AtomicLong();
 
     private final long bytesMax;
@@ -96,6 +98,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
         boolean asks = request.reason() == Reason.ASK && !cache.isRemoved(node);
         request.guard().check();
         Reading reading = new Reading(node);
+        reading.hasBookmarks = (flags & O_NONBLOCK) == 0;
         // An open must confirm its path, which the first page does too. Outside a walk, a program may open a directory
         // only to sync it or to work in it, and a listing would recall the delegations there.
         boolean lists = asks
@@ -205,6 +208,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
         /** Whether the last page had only names that were read before a cursor was lost. Those take no room. */
         private boolean catchingUp;
 
+        /** Not after opendir(3), or a walk of a tree would displace all others. */
+        private boolean hasBookmarks;
+
         private int slot;
 
         /** The offset of the last record, and the hash of the names before it. */
@@ -233,6 +239,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
             }
             if (offset > 0 && offset < dropped) {
                 requireSameBeginning();
+            }
+            if (hasBookmarks && end == 0 && offset > DOTS) {
+                bookmarks.before(directory.id, offset).ifPresent(name -> resume(offset, name));
             }
             boolean ready = isConfirmed() && directory.stat.equals(readAheadAt);
             readAheadAt = null;
@@ -267,9 +276,27 @@ public final class OpenDirectories implements Operations.Directories<Request> {
                         at + 1,
                         found == null ? null : inodes.entry(found));
             }
-            if (state.isAttached() && at > offset) {
-                record(handle, offset, page.subList((int) (offset - first), (int) (at - first)));
+            List<Item> answered = page.subList((int) (offset - first), (int) (at - first));
+            if (hasBookmarks && at > offset) {
+                bookmarks.add(directory.id, offset, answered);
             }
+            if (state.isAttached() && at > offset) {
+                record(handle, offset, answered);
+            }
+        }
+
+        /** Goes on as if it had dropped all names up to one. */
+        private void resume(long offset, Octets after) {
+            begin(Guard.NONE);
+            List<Item> rest = pages.firstEntry().getValue().stream()
+                    .skip(DOTS)
+                    .filter(item -> item.name().compareTo(after) > 0)
+                    .toList();
+            clear();
+            dropped = offset;
+            end = offset;
+            lastName = rest.isEmpty() ? after : lastName;
+            add(rest);
         }
 
         private void record(long handle, long offset, List<Item> items) {
@@ -309,8 +336,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
                 items.add(new Item(Octets.of(name), inode, type));
             }
             add(items);
-            // The first two are the dots.
-            lastName = end > 2 ? items.get(items.size() - 1).name() : null;
+            lastName = end > DOTS ? items.get(items.size() - 1).name() : null;
             interrupted = true;
         }
 

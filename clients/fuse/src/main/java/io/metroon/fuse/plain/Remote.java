@@ -129,7 +129,8 @@ public class Remote implements Feed.OwnChanges {
 
     /** As {@link #at}, but a file that is open is reached through its handle if it has no name. */
     <T> T atFile(Guard guard, Node node, Function<MetroonPath, T> call) {
-        if (!cache.isGone(node)) {
+        // Another try of a lost path would wait for the feed.
+        if (!cache.isGone(node) && !(guard == Guard.NONE && cache.hasLostPath(node) && hasHandle(node))) {
             try {
                 return at(guard, node, call);
             } catch (ErrnoException failed) {
