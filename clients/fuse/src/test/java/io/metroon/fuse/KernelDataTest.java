@@ -85,6 +85,25 @@ class KernelDataTest {
         assertThat(kernel.pageNotices).endsWith("drop from 1", "size 3, ending in c");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"lookup", "listing", "link"})
+    void aFileThatAnEntryShowedCut_isAnnouncedWhenItGrowsAgain(String reply) {
+        kernel.writeFile(Machine.ROOT, "f", "long");
+        Descriptor reader = open(ModelKernel.O_RDONLY);
+        rest.putContent("/f", "a");
+        machine.catchUp();
+        switch (reply) {
+            case "lookup" -> machine.operations().lookup(Machine.ROOT, Operations.ROOT, new byte[] {'f'});
+            case "link" -> kernel.link(Machine.ROOT, "f", "g");
+            default -> kernel.readDirectory(kernel.openDirectory(Machine.ROOT, ""), 0, 10, true);
+        }
+
+        rest.putContent("/f", "abc");
+        files.lock(reader.handle(), new Lock(7, true, LockType.SHARED, 0, Long.MAX_VALUE, 1));
+
+        assertThat(kernel.pageNotices).endsWith("drop from 1", "size 3, ending in c");
+    }
+
     @Test
     void aWriteFromElsewhereBeforeAnOwnOne_dropsThePages() {
         kernel.writeFile(Machine.ROOT, "f", "...");

@@ -507,6 +507,11 @@ final class ModelKernel implements KernelCache, Host {
 
     /** At most so many names from an offset on, by the offset behind each. */
     NavigableMap<Long, String> readDirectory(long handle, long offset, int count) {
+        return readDirectory(handle, offset, count, false);
+    }
+
+    /** With {@code withEntries}, their nodes are never forgotten. */
+    NavigableMap<Long, String> readDirectory(long handle, long offset, int count, boolean withEntries) {
         NavigableMap<Long, String> read = new TreeMap<>();
         mount.get().directories().read(handle, offset, new Operations.Listing() {
             @Override
@@ -516,7 +521,7 @@ final class ModelKernel implements KernelCache, Host {
 
             @Override
             public boolean takesEntries() {
-                return false;
+                return withEntries;
             }
 
             @Override

@@ -136,9 +136,22 @@ public final class KernelPages extends Forwarding<Request> {
 
     @Override
     public Entry lookup(Request request, long directory, byte[] name) {
-        Entry entry = super.lookup(request, directory, name);
+        return announced(super.lookup(request, directory, name));
+    }
+
+    @Override
+    public Entry link(Request request, long node, long directory, byte[] name) {
+        return announced(super.link(request, node, directory, name));
+    }
+
+    private Entry announced(Entry entry) {
+        noteIfCut(entry);
         announce(entry.node(), entry.status().size());
         return entry;
+    }
+
+    private void noteIfCut(Entry entry) {
+        resized(entry.node(), end -> Math.min(end, entry.status().size()));
     }
 
     @Override
@@ -202,6 +215,7 @@ public final class KernelPages extends Forwarding<Request> {
                 forget(entry.node(), 1);
                 into.add(name, inode, mode, next, null);
             } else {
+                Optional.ofNullable(entry).ifPresent(KernelPages.this::noteIfCut);
                 into.add(name, inode, mode, next, entry);
             }
         }
