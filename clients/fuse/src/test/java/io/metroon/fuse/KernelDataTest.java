@@ -166,6 +166,20 @@ class KernelDataTest {
                 .hasMessage("ESTALE");
     }
 
+    @Test
+    void aPage_countsAsPartlyWritten_untilItIsReadOrDropped() {
+        ShortReads reads = new ShortReads(kernel, Clock.SYSTEM);
+        reads.opened(2);
+        reads.written(2, 100, 1 << 20);
+        reads.written(2, 2 << 20, 10_000_000);
+
+        assertThat(reads.takePartlyWritten(2, 4_096, 5_000_000)).isFalse();
+        assertThat(reads.takePartlyWritten(2, 0, 4_096)).isTrue();
+        assertThat(reads.takePartlyWritten(2, 0, 4_096)).isFalse();
+        reads.dropPages(2);
+        assertThat(reads.takePartlyWritten(2, 9_998_336, 4_096)).isFalse();
+    }
+
     /** The kernel would ignore the smaller size in a reply that one of them overtakes. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})

@@ -263,6 +263,11 @@ class MountCallsTest {
         }
 
         assertThat(listed.subList(2, listed.size())).isEqualTo(names);
+        long handle = directories.open(ROOT, directory, 0);
+        kernel.readDirectory(handle, 120, 1);
+        assertThat(kernel.readDirectory(handle, 30, 1).values())
+                .as("a seek back")
+                .containsExactly(listed.get(30));
     }
 
     @Tag("full")

@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -57,10 +58,14 @@ public final class KernelPages extends Forwarding<Request> {
     /** The opens whose reply drops the pages, with the attributes of their content, until their first read. */
     private final Map<Long, Stat> dropping = new ConcurrentHashMap<>();
 
-    /** An open file. The kernel knows a size of at least {@code end}, and has no padding before that. */
-    private record Paged(int opens, AtomicLong end, Set<Long> readers) {}
+    /**
+     * An open file. The kernel knows a size of at least {@code end}, and has no padding before that.
+     *
+     * @param cut whether a reply since the last lock has had a smaller size, which the kernel may have ignored
+     */
+    private record Paged(int opens, AtomicLong end, AtomicBoolean cut, Set<Long> readers) {}
 
-    private record Open(long node, boolean direct, boolean padded) {}
+    private record Open(long node, boolean writes, boolean direct, boolean padded) {}
 
     /** {@code lostPages} gets each file whose mapped pages were refused: the kernel takes them for clean, and munmap(2) succeeds. */
     public KernelPages(
@@ -120,6 +125,7 @@ public final class KernelPages extends Forwarding<Request> {
         Status status = answer.get();
         if (paged != null && status.size() < before) {
             paged.end.compareAndSet(before, status.size());
+            paged.cut.set(true);
         }
         announce(node, status.size());
         return status;
@@ -151,7 +157,11 @@ public final class KernelPages extends Forwarding<Request> {
     }
 
     private void noteIfCut(Entry entry) {
-        resized(entry.node(), end -> Math.min(end, entry.status().size()));
+        Paged paged = byNode.get(entry.node());
+        long size = entry.status().size();
+        if (paged != null && paged.end.getAndAccumulate(size, Math::min) > size) {
+            paged.cut.set(true);
+        }
     }
 
     @Override
@@ -302,10 +312,16 @@ public final class KernelPages extends Forwarding<Request> {
                     dropOutdatedPages(cache.node(open.node));
                 }
                 announce(open.node, cache.node(open.node).stat.size());
-                if (lock.type() != LockType.NONE) {
+                if (lock.type() != LockType.NONE && takeCut(cache.node(open.node))) {
                     awaitIfCut(cache.node(open.node));
                 }
             }
+        }
+
+        /** So that one cut doesn't delay all later locks. */
+        private boolean takeCut(Node file) {
+            Paged paged = byNode.get(file.id);
+            return paged != null && (paged.cut.getAndSet(false) || paged.end.get() > file.stat.size());
         }
 
         /** No notification can lower the kernel's size, only a reply that none overtakes. Otherwise lseek(2) finds the old end. */
@@ -328,11 +344,17 @@ public final class KernelPages extends Forwarding<Request> {
         }
 
         private void add(long node, Opened opened, int flags, long size) {
-            byHandle.put(opened.handle(), new Open(node, opened.direct(), !opened.direct() && (flags & O_DIRECT) == 0));
+            byHandle.put(
+                    opened.handle(),
+                    new Open(
+                            node,
+                            (flags & FileHandles.O_ACCMODE) != 0,
+                            opened.direct(),
+                            !opened.direct() && (flags & O_DIRECT) == 0));
             Paged paged = byNode.merge(
                     node,
-                    new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet()),
-                    (old, first) -> new Paged(old.opens + 1, old.end, old.readers));
+                    new Paged(1, new AtomicLong(size), new AtomicBoolean(true), ConcurrentHashMap.newKeySet()),
+                    (old, first) -> new Paged(old.opens + 1, old.end, old.cut, old.readers));
             kernel.opened(node);
             if (reads(flags)) {
                 paged.readers.add(opened.handle());
@@ -343,7 +365,7 @@ public final class KernelPages extends Forwarding<Request> {
         public void read(long handle, long offset, ByteBuffer into) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
             noteDropped(handle, open);
-            boolean onlyTry = kernel.isPartlyWritten(open.node, offset, into.remaining());
+            boolean onlyTry = kernel.takePartlyWritten(open.node, offset, into.remaining());
             kernel.reading(open.node, onlyTry, () -> read(open, handle, offset, into, onlyTry));
         }
 
@@ -358,10 +380,10 @@ public final class KernelPages extends Forwarding<Request> {
             if (open.padded && into.hasRemaining() && size < Math.min(before, file.inKernel.sizeMax())) {
                 if (onlyTry) {
                     kernel.pass(open.node);
-                    return;
+                } else {
+                    kernel.admit(open.node, queuedSince, began);
+                    file.inKernel.showSize(size);
                 }
-                kernel.admit(open.node, queuedSince, began);
-                file.inKernel.showSize(size);
                 resized(open.node, end -> Math.min(end, size));
             }
         }
@@ -370,7 +392,7 @@ public final class KernelPages extends Forwarding<Request> {
         @Override
         public long seek(long handle, long offset, boolean hole) {
             Open open = byHandle.get(handle);
-            if (open != null && offset >= 0 && cache.node(open.node).writers > 0) {
+            if (open != null && offset >= 0 && mayBeMapped(open.node)) {
                 long from = offset;
                 try {
                     long found = super.seek(handle, offset, hole);
@@ -386,6 +408,13 @@ public final class KernelPages extends Forwarding<Request> {
                 kernel.dropPagesFrom(open.node, from);
             }
             return super.seek(handle, offset, hole);
+        }
+
+        /** For writing, which takes an open that also reads. */
+        private boolean mayBeMapped(long node) {
+            Paged paged = byNode.get(node);
+            return paged != null
+                    && paged.readers.stream().map(byHandle::get).anyMatch(reader -> reader != null && reader.writes);
         }
 
         @Override
@@ -454,7 +483,7 @@ public final class KernelPages extends Forwarding<Request> {
                     if (old.opens == 1) {
                         kernel.closed(node);
                     }
-                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.readers);
+                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.cut, old.readers);
                 });
             }
             super.release(handle);

@@ -6,11 +6,12 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.KernelCache;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicReference;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Makes sure that the kernel believes a read which finds that another machine has cut the file. Thread-safe.
@@ -29,13 +30,12 @@ public final class ShortReads implements KernelCache {
     /** How long they pause for a reply. */
     private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final int PAGE_BYTES_MAX = 64 << 10;
+    private static final int PAGE_BYTES_MIN = 4_096;
+    private static final int PARTLY_WRITTEN_MAX = 32;
 
     private final KernelCache kernel;
     private final Clock clock;
     private final Map<Long, OfFile> open = new ConcurrentHashMap<>();
-
-    private record Span(long first, long last) {}
 
     private final class OfFile {
         private long touchedNanos = clock.nanos();
@@ -43,15 +43,36 @@ public final class ShortReads implements KernelCache {
         private Moment failed = Moment.NEVER;
         private boolean retried;
         private int secondTries;
-        /** Has each offset within a page at which a write has begun or ended since the pages were dropped. */
-        private final AtomicReference<@Nullable Span> partlyWritten = new AtomicReference<>();
+        /** The offsets of the pages within which writes have begun or ended. */
+        private final NavigableSet<Long> partlyWritten = new TreeSet<>();
 
-        void written(long start, long end) {
-            for (long at : new long[] {start, end}) {
-                if (at % PAGE_BYTES_MAX != 0) {
-                    partlyWritten.updateAndGet(old ->
-                            old == null ? new Span(at, at) : new Span(Math.min(old.first, at), Math.max(old.last, at)));
-                }
+        private long writes;
+
+        synchronized void written(long at) {
+            if (at % PAGE_BYTES_MIN != 0) {
+                writes++;
+                partlyWritten.add(at - at % PAGE_BYTES_MIN);
+            }
+            if (partlyWritten.size() > PARTLY_WRITTEN_MAX) {
+                // Only reads at the end are short.
+                partlyWritten.pollFirst();
+            }
+        }
+
+        synchronized boolean takePartlyWritten(long start, long end) {
+            Set<Long> within = partlyWritten.subSet(start, end);
+            boolean any = !within.isEmpty();
+            within.clear();
+            return any;
+        }
+
+        synchronized long writes() {
+            return writes;
+        }
+
+        synchronized void dropped(long writesBefore) {
+            if (writes == writesBefore) {
+                partlyWritten.clear();
             }
         }
 
@@ -109,14 +130,17 @@ public final class ShortReads implements KernelCache {
 
     /** Notes a write through the pages. */
     public void written(long node, long start, long end) {
-        Optional.ofNullable(open.get(node)).ifPresent(file -> file.written(start, end));
+        OfFile file = open.get(node);
+        if (file != null) {
+            file.written(start);
+            file.written(end);
+        }
     }
 
-    /** Whether a read may be of a page that is partly written. The kernel tries that only once. */
-    public boolean isPartlyWritten(long node, long offset, int length) {
+    /** Whether a read may complete a page that is partly written. The kernel tries that only once. */
+    public boolean takePartlyWritten(long node, long offset, int length) {
         OfFile file = open.get(node);
-        Span span = file == null ? null : file.partlyWritten.get();
-        return span != null && offset <= span.last && span.first < offset + length;
+        return file != null && file.takePartlyWritten(offset, offset + length);
     }
 
     /** Serves a read. If it may be the last try, notifications wait for it however slow the cluster is. */
@@ -159,11 +183,10 @@ public final class ShortReads implements KernelCache {
     @Override
     public void dropPages(long node) {
         OfFile file = open.get(node);
-        Span before = file == null ? null : file.partlyWritten.get();
+        long writes = file == null ? 0 : file.writes();
         kernel.dropPages(touched(node));
         if (file != null) {
-            // A write makes a new one.
-            file.partlyWritten.compareAndSet(before, null);
+            file.dropped(writes);
         }
     }
 

@@ -211,6 +211,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
         /** Not after opendir(3), or a walk of a tree would displace all others. */
         private boolean hasBookmarks;
 
+        /** Whether it began at a bookmark, and so has no hash of the names before that. */
+        private boolean resumed;
+
         private int slot;
 
         /** The offset of the last record, and the hash of the names before it. */
@@ -237,7 +240,9 @@ public final class OpenDirectories implements Operations.Directories<Request> {
             if (offset < 0) {
                 throw Errno.EINVAL.exception();
             }
-            if (offset > 0 && offset < dropped) {
+            if (resumed && offset < dropped) {
+                clear();
+            } else if (offset > 0 && offset < dropped) {
                 requireSameBeginning();
             }
             if (hasBookmarks && end == 0 && offset > DOTS) {
@@ -293,6 +298,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
                     .filter(item -> item.name().compareTo(after) > 0)
                     .toList();
             clear();
+            resumed = true;
             dropped = offset;
             end = offset;
             lastName = rest.isEmpty() ? after : lastName;
@@ -371,6 +377,7 @@ public final class OpenDirectories implements Operations.Directories<Request> {
             droppedHash = 0;
             recorded = 0;
             interrupted = false;
+            resumed = false;
         }
 
         private void requireSameBeginning() {
