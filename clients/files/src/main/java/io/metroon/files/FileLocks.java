@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +78,12 @@ final class FileLocks {
                 ungrant(owner);
             }
         };
+    }
+
+    /** Tells later whether an owner that is noted has neither asked again nor been forgotten. */
+    BooleanSupplier staysAsItIs(Owner owner) {
+        Asked last = owners.get(owner);
+        return () -> last != null && last.equals(owners.get(owner));
     }
 
     void forget(Owner owner) {

@@ -264,10 +264,14 @@ final class LeaseKeeper {
     boolean mustRepeat(Outcome outcome) {
         MetroonException failure = Calls.failure(outcome);
         if (Waits.isRefusal(failure, ErrorCode.EAUTH)) {
-            pauseEndNanos = nanoClock.getAsLong() + RENEW_NANOS;
+            pauseForLogin();
             return true;
         }
         return failure instanceof RefusedException refused ? refused.is(ErrorCode.ENOSPC) : failure != null;
+    }
+
+    void pauseForLogin() {
+        pauseEndNanos = nanoClock.getAsLong() + RENEW_NANOS;
     }
 
     boolean pausesReleases() {

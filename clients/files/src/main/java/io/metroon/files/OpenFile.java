@@ -23,6 +23,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -704,10 +705,36 @@ public final class OpenFile implements AutoCloseable {
         return ask(new LeaseOperation.GetConflict(held().id(), lock)).conflict();
     }
 
-    /** Releases all locks of one kind that an owner holds on the file. Costs nothing if the owner has asked for none. */
+    /**
+     * Releases all locks of one kind that an owner holds on the file. Costs nothing if the owner has asked for none. If it fails, it is repeated
+     * until the cluster answers or the owner asks for another lock.
+     */
     public void unlockAll(long owner, boolean flock) {
-        FileLocks.Owner who = new FileLocks.Owner(owner, flock);
-        unlock(who, everything(who));
+        CompletableFuture<List<Outcome>> released;
+        synchronized (calls.monitor) {
+            released = sendUnlockAll(new FileLocks.Owner(owner, flock));
+        }
+        if (released != null) {
+            Outcome.Done unused = result(released);
+        }
+    }
+
+    private @Nullable CompletableFuture<List<Outcome>> sendUnlockAll(FileLocks.Owner owner) {
+        CompletableFuture<List<Outcome>> released = sendUnlock(owner, everything(owner));
+        if (released == null) {
+            return null;
+        }
+        BooleanSupplier due = file.locks.staysAsItIs(owner);
+        return released.thenApply(outcomes -> {
+            if (files.leases.mustRepeat(outcomes.get(0))) {
+                files.repeatSoon(() -> {
+                    if (due.getAsBoolean()) {
+                        CompletableFuture<?> unused = sendUnlockAll(owner);
+                    }
+                });
+            }
+            return outcomes;
+        });
     }
 
     /**
@@ -738,21 +765,28 @@ public final class OpenFile implements AutoCloseable {
     private void unlock(FileLocks.Owner owner, RangeLock range) {
         CompletableFuture<List<Outcome>> released;
         synchronized (calls.monitor) {
-            OpenFile through = file.locks.openOf(owner);
-            if (through == null) {
-                return;
-            }
-            boolean whole = range.start() == 0 && range.end() == RangeLock.TO_THE_END;
-            Runnable done = whole ? file.locks.releasesAll(owner) : () -> {};
-            released = sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)), file.queue::barrier)
-                    .thenApply(outcomes -> {
-                        if (Calls.failure(outcomes.get(0)) == null) {
-                            done.run();
-                        }
-                        return outcomes;
-                    });
+            released = sendUnlock(owner, range);
         }
-        Outcome.Done unused = result(released);
+        if (released != null) {
+            Outcome.Done unused = result(released);
+        }
+    }
+
+    /** Null if the owner has asked for no lock. */
+    private @Nullable CompletableFuture<List<Outcome>> sendUnlock(FileLocks.Owner owner, RangeLock range) {
+        OpenFile through = file.locks.openOf(owner);
+        if (through == null) {
+            return null;
+        }
+        boolean whole = range.start() == 0 && range.end() == RangeLock.TO_THE_END;
+        Runnable done = whole ? file.locks.releasesAll(owner) : () -> {};
+        return sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)), file.queue::barrier)
+                .thenApply(outcomes -> {
+                    if (Calls.failure(outcomes.get(0)) == null) {
+                        done.run();
+                    }
+                    return outcomes;
+                });
     }
 
     /** The handle, which is opened if there is none. Call it without the monitor. */
@@ -770,10 +804,16 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    /** Takes the handle that an open brings. A lasting open asks again if that gets no answer. */
+    /** Takes the handle that an open brings. A lasting open asks again if that gets no answer, or its login is refused. */
     CompletableFuture<OpenHandle> adopting(CompletableFuture<LeaseKeeper.Opened> asked) {
         return asked.whenComplete((opened, failure) -> {
-                    if (failure != null && lasting && !closed && !(Waits.cause(failure) instanceof RefusedException)) {
+                    if (failure == null || !lasting || closed) {
+                        return;
+                    }
+                    if (Waits.isRefusal(Waits.cause(failure), ErrorCode.EAUTH)) {
+                        files.leases.pauseForLogin();
+                        files.repeatSoon(() -> files.holdSoon(this));
+                    } else if (!(Waits.cause(failure) instanceof RefusedException)) {
                         files.holdSoon(this);
                     }
                 })

@@ -577,7 +577,10 @@ public final class OpenFiles implements AutoCloseable {
             if (file == null) {
                 return stat;
             }
-            file.learn(stat);
+            // The caller may hand back what this method has returned, with a size that is not stored.
+            if (stat.version() != file.known().version() || !file.queue.holdsWrites()) {
+                file.learn(stat);
+            }
             return file.stat(stat.path());
         }
     }
@@ -719,6 +722,18 @@ public final class OpenFiles implements AutoCloseable {
         if (file != null) {
             flush(file);
         }
+    }
+
+    /** Waits until a mode that was {@linkplain #setAttributes set} behind buffered writes is in the cluster, which checks an open by it. */
+    public void flushMode(long inode) {
+        SharedFile file;
+        synchronized (calls.monitor) {
+            file = byInode.get(inode);
+            if (file == null || !file.defersMode()) {
+                return;
+            }
+        }
+        flush(file);
     }
 
     void flush(SharedFile file) {

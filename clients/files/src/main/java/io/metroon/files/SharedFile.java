@@ -211,6 +211,10 @@ final class SharedFile implements WriteQueue.Listener {
         return true;
     }
 
+    boolean defersMode() {
+        return shown.mode() != null && queue.holdsWrites();
+    }
+
     /** The known attributes, as they will be when all writes are stored. */
     Stat stat(MetroonPath path) {
         Attributes own = queue.holdsWrites() ? shown : Attributes.NONE;

@@ -59,6 +59,8 @@ class OpenFilesTest {
     private static final OpenOptions CREATE = OpenOptions.READ_WRITE.create(Attributes.NONE);
     private static final Attributes UNSENDABLE = Attributes.NONE.mtime(Instant.parse("3000-01-01T00:00:00Z"));
     private static final Attributes LARGE = Attributes.NONE.xattr("user.large", Octets.of(new byte[60_000]));
+    private static final Accounts.TokenRequest ALL_RIGHTS =
+            new Accounts.TokenRequest(MetroonPath.ROOT, false, Optional.empty(), "test");
     private static final int MIB = 1 << 20;
 
     private final InMemoryNode node = InMemoryNode.start();
@@ -140,6 +142,28 @@ class OpenFilesTest {
                 impatient.tick();
                 return rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE));
             });
+        }
+    }
+
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnlockOfAllThatFailed_isRepeated_unlessItsOwnerHasLockedAgain(boolean locksAgain) {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)));
+                OpenFile rival = others.open(A, CREATE);
+                OpenFile file = impatient.open(A, CREATE)) {
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.losesRequests = true;
+            assertThatThrownBy(() -> file.unlockAll(1, false)).isInstanceOf(MetroonException.class);
+            relay.losesRequests = false;
+            if (locksAgain) {
+                file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            }
+
+            impatient.tick();
+            file.awaitQueue();
+
+            assertThat(rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isEqualTo(!locksAgain);
         }
     }
 
@@ -313,24 +337,58 @@ class OpenFilesTest {
         await().until(() -> direct.leases().list().get(0).handles() == 0);
     }
 
+    @Test
+    void aLastingOpen_asksAgainForAHandleWhoseLoginWasRefused() {
+        direct.putContent(A, "small");
+        direct.accounts().addUser("root", List.of(), "a long password");
+        AtomicReference<String> token = new AtomicReference<>();
+        try (MetroonClient root = asRoot();
+                MetroonClient rotating = withToken(token);
+                OpenFiles own = over(rotating)) {
+            Accounts accounts = root.blocking().accounts();
+            Accounts.NewToken first = accounts.createToken(ALL_RIGHTS);
+            token.set(first.secret());
+            try (OpenFile file = own.openLasting(A, 5)) {
+                accounts.revokeToken(first.id());
+                nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+                own.tick();
+                refused("EAUTH", file::awaitHandle);
+                token.set(accounts.createToken(ALL_RIGHTS).secret());
+
+                eventually(() -> {
+                    nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+                    own.tick();
+                    return file.handle().isPresent();
+                });
+            }
+        }
+    }
+
+    private MetroonClient asRoot() {
+        return MetroonClient.builder()
+                .endpoints(node.url())
+                .user("root", "a long password")
+                .build();
+    }
+
+    private MetroonClient withToken(AtomicReference<String> token) {
+        return MetroonClient.builder()
+                .endpoints(node.url())
+                .discovery(false)
+                .tokens(() -> Optional.ofNullable(token.get()))
+                .build();
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aCloseWhoseLoginIsRefused_isRepeatedAfterAPause(boolean locks) {
         direct.accounts().addUser("root", List.of(), "a long password");
-        Accounts.TokenRequest wanted = new Accounts.TokenRequest(MetroonPath.ROOT, false, Optional.empty(), "test");
         AtomicReference<String> token = new AtomicReference<>();
-        try (MetroonClient root = MetroonClient.builder()
-                        .endpoints(node.url())
-                        .user("root", "a long password")
-                        .build();
-                MetroonClient rotating = MetroonClient.builder()
-                        .endpoints(node.url())
-                        .discovery(false)
-                        .tokens(() -> Optional.ofNullable(token.get()))
-                        .build();
+        try (MetroonClient root = asRoot();
+                MetroonClient rotating = withToken(token);
                 OpenFiles own = over(rotating)) {
             Accounts accounts = root.blocking().accounts();
-            Accounts.NewToken first = accounts.createToken(wanted);
+            Accounts.NewToken first = accounts.createToken(ALL_RIGHTS);
             token.set(first.secret());
             OpenFile stays = own.open(A, CREATE);
             OpenFile file = own.open(A, OpenOptions.READ_WRITE);
@@ -341,7 +399,7 @@ class OpenFilesTest {
             }
             accounts.revokeToken(first.id());
             Throwable unused = catchThrowable(file::close);
-            token.set(accounts.createToken(wanted).secret());
+            token.set(accounts.createToken(ALL_RIGHTS).secret());
 
             long sent = rotating.requestsSent();
             nanos.addAndGet(LeaseKeeper.RENEW_NANOS - 1);
@@ -819,6 +877,31 @@ class OpenFilesTest {
             }
             written.join();
         }
+    }
+
+    @Test
+    void aProvisionalSizeThatIsMergedAgain_letsNoPartOvertake() {
+        int run = MIB / 4;
+        try (OpenFile file = files.open(A, CREATE)) {
+            file.write(0, ByteBuffer.allocate(run));
+            file.flush();
+            relay.hold();
+            file.write(run, ByteBuffer.allocate(run));
+            eventually(relay::holds);
+            relay.passLaterRequests();
+
+            assertThat(files.merge(file.stat()).size()).isEqualTo(2L * run);
+            file.write(2L * run, ByteBuffer.allocate(run));
+
+            try {
+                await().during(Duration.ofMillis(500))
+                        .atMost(Duration.ofSeconds(5))
+                        .until(() -> direct.stat(A).size() == run);
+            } finally {
+                relay.release();
+            }
+        }
+        assertThat(direct.stat(A).size()).isEqualTo(3L * run);
     }
 
     @Test
