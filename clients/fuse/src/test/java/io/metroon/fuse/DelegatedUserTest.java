@@ -2,6 +2,7 @@ package io.metroon.fuse;
 
 import static io.metroon.fuse.Machine.ROOT;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.Attributes;
@@ -13,12 +14,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Delegations of a user whose rights the cluster checks. */
+/** Changes that wait in the mount of a user whose rights the cluster checks. */
 @Tag("full")
 @EnabledOnOs(value = OS.LINUX, disabledReason = "owners come from the C library of Linux")
 class DelegatedUserTest {
@@ -30,6 +32,25 @@ class DelegatedUserTest {
                 .user(user, PASSWORD)
                 .timeout(Duration.ofMinutes(1))
                 .build();
+    }
+
+    @Test
+    void anOpen_isCheckedByAModeThatWaitsBehindBufferedWrites() throws IOException {
+        try (InMemoryNode node = InMemoryNode.start();
+                MetroonClient administrator = login(node, "root");
+                MetroonClient ada = login(node, "ada")) {
+            Machine.direct(node).accounts().addUser("root", List.of(), PASSWORD);
+            administrator.blocking().accounts().addUser("ada", List.of("own"), PASSWORD);
+            administrator.blocking().setAttributes("/", Attributes.NONE.mode(0777));
+            try (Machine here = Machine.ofUser(node, ada, false, Duration.ZERO)) {
+                Descriptor file = here.kernel.open(ROOT, "f", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+                here.kernel.write(file, 0, "buffered");
+                here.kernel.chmod(file, 0444);
+
+                assertThatThrownBy(() -> here.operations().files().open(ROOT, file.node(), ModelKernel.O_WRONLY, false))
+                        .hasMessage("EACCES");
+            }
+        }
     }
 
     @ParameterizedTest

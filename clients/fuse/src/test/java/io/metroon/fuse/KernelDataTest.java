@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
+import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.guard.ShortReads;
@@ -180,6 +181,34 @@ class KernelDataTest {
         assertThat(reads.takePartlyWritten(2, 9_998_336, 4_096)).isFalse();
     }
 
+    @Test
+    void aLargePage_isPartlyWrittenByFourKibibytes() {
+        kernel.pageBytes = 65_536;
+        ShortReads reads = new ShortReads(kernel, Clock.SYSTEM);
+        reads.opened(2);
+        reads.written(2, 0, 4_096);
+
+        assertThat(reads.takePartlyWritten(2, 0, 65_536)).isTrue();
+    }
+
+    @Test
+    void locksAwaitTheDrops_untilAReplyWithoutOneHasShownTheCut() {
+        Lock lock = new Lock(7, true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1);
+        kernel.writeFile(Machine.ROOT, "f", "long");
+        Descriptor file = open(ModelKernel.O_RDWR);
+        machine.catchUp();
+        for (String content : List.of("a", "b")) {
+            machine.awaitFeed(rest.putContent("/f", content).version());
+            files.lock(file.handle(), lock);
+            kernel.droppedAttributes.clear();
+            await().during(Duration.ofMillis(200)).until(() -> !kernel.droppedAttributes.contains(file.node()));
+        }
+
+        machine.operations().statusForSize(Machine.ROOT, file.node());
+
+        assertThat(machine.volume.cache.node(file.node()).inKernel.sizeLikely()).isEqualTo(1);
+    }
+
     /** The kernel would ignore the smaller size in a reply that one of them overtakes. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
@@ -300,6 +329,26 @@ class KernelDataTest {
         length.set(0);
         joining.flush(handle, 1);
         assertThat(rest.readString("/f")).endsWith("!" + piece);
+    }
+
+    @Test
+    void thePiecesOfAnAppendWithoutRoom_waitForIt_andTheOpenStaysUsable() {
+        WholeAppends joining =
+                new WholeAppends(new Translating.ToFiles<Request, Caller>(files, Request::caller) {}, caller -> 301);
+        long handle = open(APPENDS).handle();
+        String piece = "a".repeat(300);
+        Runnable last = () -> joining.write(Request.of(Machine.ROOT), handle, 300, UTF_8.encode("!"), APPENDS, false);
+        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(100));
+        joining.write(Request.of(Machine.ROOT), handle, 0, UTF_8.encode(piece), APPENDS, false);
+        assertThatThrownBy(last::run).hasMessage("EDQUOT");
+        assertThatThrownBy(last::run).hasMessage("EDQUOT");
+        assertThatThrownBy(() -> joining.sync(handle)).hasMessage("EDQUOT");
+
+        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(1_000));
+        last.run();
+
+        assertThat(rest.readString("/f")).isEqualTo(piece + "!");
+        joining.flush(handle, 1);
     }
 
     private long lookUpAndReplace(String next) {

@@ -68,6 +68,8 @@ final class ModelKernel implements KernelCache, Host {
     /** False before Linux 6.5. */
     volatile boolean expiresNames = true;
 
+    volatile int pageBytes = 4_096;
+
     /** The paths that the mount has had the kernel walk. */
     final Set<List<Octets>> walks = ConcurrentHashMap.newKeySet();
 
@@ -152,6 +154,11 @@ final class ModelKernel implements KernelCache, Host {
     public void dropName(long directory, byte[] name, boolean gone) {
         onDroppedName.run();
         notifications.add(() -> names.remove(new Name(directory, new String(name, UTF_8))));
+    }
+
+    @Override
+    public int pageBytes() {
+        return pageBytes;
     }
 
     @Override

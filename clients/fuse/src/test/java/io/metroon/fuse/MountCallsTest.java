@@ -26,6 +26,7 @@ import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Changes;
 import io.metroon.fuse.kernel.Operations.Created;
 import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
@@ -402,6 +403,24 @@ class MountCallsTest {
         kernel.remove(ROOT, "f", false);
         assertThatThrownBy(() -> here.operations().link(ROOT, file.node(), Operations.ROOT, bytes("f")))
                 .hasMessage("ENOENT");
+    }
+
+    @Test
+    void aNamelessFileThatHasLostWrites_getsNoName() {
+        Created made = here.operations()
+                .files()
+                .createNameless(ROOT, new NewName(Operations.ROOT, bytes("/"), 0100640, 0), ModelKernel.O_RDWR);
+        Descriptor file =
+                new Descriptor(ROOT, made.entry().node(), made.opened().handle(), ModelKernel.O_RDWR);
+        kernel.change(file, new Changes(null, NOBODY.uid(), null, null, null, null, false));
+        kernel.write(file, 0, "whole");
+        rest.quotas().set(new Quota.User("nobody"), Quota.NONE.withBytes(1));
+
+        assertThatThrownBy(() -> here.operations().link(ROOT, file.node(), Operations.ROOT, bytes("f")))
+                .hasMessage("EDQUOT");
+
+        assertThat(rest.exists("/f")).isFalse();
+        assertThatThrownBy(() -> kernel.close(file)).hasMessage("EDQUOT");
     }
 
     @Test

@@ -129,6 +129,11 @@ public final class Invalidator implements Cache.Outdated {
         names.add(new Name(node, name, gone));
     }
 
+    /** Whether a drop of its attributes or pages is due or running. */
+    public boolean hasDrops(Node node) {
+        return attributes.holds(node) || pages.holds(node);
+    }
+
     /**
      * Waits for the drops that are due for a node, so that none makes the kernel ignore its next reply. It ends early if the node changes again,
      * or its thread is interrupted.
@@ -136,7 +141,7 @@ public final class Invalidator implements Cache.Outdated {
     public void awaitDrops(Node node) {
         long version = node.stat.version();
         long deadline = System.nanoTime() + DROPS_WAIT.toNanos();
-        while ((attributes.holds(node) || pages.holds(node))
+        while (hasDrops(node)
                 && !cache.get().hasHeardOfChange(node, version)
                 && System.nanoTime() - deadline < 0
                 && !Thread.currentThread().isInterrupted()) {

@@ -21,6 +21,7 @@ public final class KernelView {
     private volatile @Nullable Stat attributes;
     private volatile Moment rightsChanged = Moment.NEVER;
     private volatile long sizeMax;
+    private volatile long sizeLikely;
     private volatile boolean outgrown;
 
     /** The version of the content that the pages are not older than. */
@@ -35,7 +36,7 @@ public final class KernelView {
     synchronized void inherit(long size) {
         pagesVersion = UNKNOWN;
         outgrown = true;
-        sizeMax = size;
+        showSize(size);
     }
 
     // Rights
@@ -102,13 +103,25 @@ public final class KernelView {
         return sizeMax;
     }
 
+    /** The same, unless a drop ended while the request for {@link #showSizeUndisturbed} waited in the kernel's queue. */
+    public long sizeLikely() {
+        return sizeLikely;
+    }
+
     public synchronized void showSizeOfAtLeast(long size) {
         sizeMax = Math.max(sizeMax, size);
+        sizeLikely = Math.max(sizeLikely, size);
+    }
+
+    /** Notes a smaller size in the reply to a request during which no drop was due. */
+    public synchronized void showSizeUndisturbed(long size) {
+        sizeLikely = Math.min(sizeLikely, size);
     }
 
     /** Notes a size that the kernel is sure to take, also if it is smaller. */
     public synchronized void showSize(long size) {
         sizeMax = size;
+        sizeLikely = size;
     }
 
     /** Whether the file may have grown without the kernel since its last open. */

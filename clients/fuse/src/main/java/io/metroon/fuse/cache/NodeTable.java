@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 public final class NodeTable {
     public static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
 
-    private static final int NODE_BYTES = 464;
+    private static final int NODE_BYTES = 472;
     private static final int LINK_BYTES = 110;
     private static final int DEPTH_MAX = 1024;
     private static final long FIRST_PAST_ID = 1L << 62;

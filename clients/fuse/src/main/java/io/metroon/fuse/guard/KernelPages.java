@@ -26,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
@@ -58,12 +57,8 @@ public final class KernelPages extends Forwarding<Request> {
     /** The opens whose reply drops the pages, with the attributes of their content, until their first read. */
     private final Map<Long, Stat> dropping = new ConcurrentHashMap<>();
 
-    /**
-     * An open file. The kernel knows a size of at least {@code end}, and has no padding before that.
-     *
-     * @param cut whether a reply since the last lock has had a smaller size, which the kernel may have ignored
-     */
-    private record Paged(int opens, AtomicLong end, AtomicBoolean cut, Set<Long> readers) {}
+    /** An open file. The kernel knows a size of at least {@code end}, and has no padding before that. */
+    private record Paged(int opens, AtomicLong end, Set<Long> readers) {}
 
     private record Open(long node, boolean writes, boolean direct, boolean padded) {}
 
@@ -122,13 +117,25 @@ public final class KernelPages extends Forwarding<Request> {
     private Status announced(long node, Supplier<Status> answer) {
         Paged paged = byNode.get(node);
         long before = paged == null ? 0 : paged.end.get();
+        Node file = cache.node(node);
+        boolean undisturbed = isCutAndUndisturbed(file);
         Status status = answer.get();
         if (paged != null && status.size() < before) {
             paged.end.compareAndSet(before, status.size());
-            paged.cut.set(true);
+        }
+        if (undisturbed && !outgrows(node, status.size()) && isCutAndUndisturbed(file)) {
+            file.inKernel.showSizeUndisturbed(status.size());
         }
         announce(node, status.size());
         return status;
+    }
+
+    private static boolean isCut(Node file) {
+        return file.inKernel.sizeLikely() > file.stat.size();
+    }
+
+    private boolean isCutAndUndisturbed(Node file) {
+        return isCut(file) && !invalidator.hasDrops(file);
     }
 
     private void shown(long id, long size) {
@@ -157,11 +164,7 @@ public final class KernelPages extends Forwarding<Request> {
     }
 
     private void noteIfCut(Entry entry) {
-        Paged paged = byNode.get(entry.node());
-        long size = entry.status().size();
-        if (paged != null && paged.end.getAndAccumulate(size, Math::min) > size) {
-            paged.cut.set(true);
-        }
+        resized(entry.node(), end -> Math.min(end, entry.status().size()));
     }
 
     @Override
@@ -312,21 +315,15 @@ public final class KernelPages extends Forwarding<Request> {
                     dropOutdatedPages(cache.node(open.node));
                 }
                 announce(open.node, cache.node(open.node).stat.size());
-                if (lock.type() != LockType.NONE && takeCut(cache.node(open.node))) {
+                if (lock.type() != LockType.NONE) {
                     awaitIfCut(cache.node(open.node));
                 }
             }
         }
 
-        /** So that one cut doesn't delay all later locks. */
-        private boolean takeCut(Node file) {
-            Paged paged = byNode.get(file.id);
-            return paged != null && (paged.cut.getAndSet(false) || paged.end.get() > file.stat.size());
-        }
-
         /** No notification can lower the kernel's size, only a reply that none overtakes. Otherwise lseek(2) finds the old end. */
         private void awaitIfCut(Node file) {
-            if (file.inKernel.sizeMax() > file.stat.size()) {
+            if (isCut(file)) {
                 invalidator.awaitDrops(file);
             }
         }
@@ -353,8 +350,8 @@ public final class KernelPages extends Forwarding<Request> {
                             !opened.direct() && (flags & O_DIRECT) == 0));
             Paged paged = byNode.merge(
                     node,
-                    new Paged(1, new AtomicLong(size), new AtomicBoolean(true), ConcurrentHashMap.newKeySet()),
-                    (old, first) -> new Paged(old.opens + 1, old.end, old.cut, old.readers));
+                    new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet()),
+                    (old, first) -> new Paged(old.opens + 1, old.end, old.readers));
             kernel.opened(node);
             if (reads(flags)) {
                 paged.readers.add(opened.handle());
@@ -365,7 +362,7 @@ public final class KernelPages extends Forwarding<Request> {
         public void read(long handle, long offset, ByteBuffer into) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
             noteDropped(handle, open);
-            boolean onlyTry = kernel.takePartlyWritten(open.node, offset, into.remaining());
+            boolean onlyTry = open.padded && kernel.takePartlyWritten(open.node, offset, into.remaining());
             kernel.reading(open.node, onlyTry, () -> read(open, handle, offset, into, onlyTry));
         }
 
@@ -374,15 +371,19 @@ public final class KernelPages extends Forwarding<Request> {
             Node file = cache.node(open.node);
             long began = cache.clock.nanos();
             long before = file.inKernel.sizeMax();
+            boolean undisturbed = onlyTry && !invalidator.hasDrops(file);
             int start = into.position();
             super.read(handle, offset, into);
             long size = offset + into.position() - start;
             if (open.padded && into.hasRemaining() && size < Math.min(before, file.inKernel.sizeMax())) {
-                if (onlyTry) {
-                    kernel.pass(open.node);
-                } else {
+                if (!onlyTry) {
                     kernel.admit(open.node, queuedSince, began);
                     file.inKernel.showSize(size);
+                } else if (size < file.inKernel.sizeLikely()) {
+                    kernel.pass(open.node);
+                    if (undisturbed) {
+                        file.inKernel.showSizeUndisturbed(size);
+                    }
                 }
                 resized(open.node, end -> Math.min(end, size));
             }
@@ -483,7 +484,7 @@ public final class KernelPages extends Forwarding<Request> {
                     if (old.opens == 1) {
                         kernel.closed(node);
                     }
-                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.cut, old.readers);
+                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.readers);
                 });
             }
             super.release(handle);

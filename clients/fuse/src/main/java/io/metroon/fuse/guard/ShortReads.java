@@ -30,11 +30,11 @@ public final class ShortReads implements KernelCache {
     /** How long they pause for a reply. */
     private static final long REPLY_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    private static final int PAGE_BYTES_MIN = 4_096;
     private static final int PARTLY_WRITTEN_MAX = 32;
 
     private final KernelCache kernel;
     private final Clock clock;
+    private final int pageBytes;
     private final Map<Long, OfFile> open = new ConcurrentHashMap<>();
 
     private final class OfFile {
@@ -49,12 +49,12 @@ public final class ShortReads implements KernelCache {
         private long writes;
 
         synchronized void written(long at) {
-            if (at % PAGE_BYTES_MIN != 0) {
+            if (at % pageBytes != 0) {
                 writes++;
-                partlyWritten.add(at - at % PAGE_BYTES_MIN);
+                partlyWritten.add(at - at % pageBytes);
             }
             if (partlyWritten.size() > PARTLY_WRITTEN_MAX) {
-                // Only reads at the end are short.
+                // A cut takes the last pages first.
                 partlyWritten.pollFirst();
             }
         }
@@ -118,6 +118,7 @@ public final class ShortReads implements KernelCache {
     public ShortReads(KernelCache kernel, Clock clock) {
         this.clock = clock;
         this.kernel = kernel;
+        pageBytes = kernel.pageBytes();
     }
 
     public void opened(long node) {
@@ -203,6 +204,11 @@ public final class ShortReads implements KernelCache {
     @Override
     public void dropName(long directory, byte[] name, boolean gone) {
         kernel.dropName(directory, name, gone);
+    }
+
+    @Override
+    public int pageBytes() {
+        return pageBytes;
     }
 
     @Override

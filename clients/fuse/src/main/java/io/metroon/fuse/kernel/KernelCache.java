@@ -8,6 +8,10 @@ import java.util.List;
  * ignored.
  */
 public interface KernelCache {
+    default int pageBytes() {
+        return 4_096;
+    }
+
     /** Drops the attributes and access control lists of a node. */
     void dropAttributes(long node);
 

@@ -17,6 +17,11 @@ record Notifications(Channel channel, Handshake agreed, Executor gate) implement
     private static final int EXPIRE_ONLY = 1;
 
     @Override
+    public int pageBytes() {
+        return Syscalls.getpagesize();
+    }
+
+    @Override
     public void dropAttributes(long node) {
         write(INVAL_INODE, 24, out -> out.putLong(node).putLong(-1).putLong(0));
     }

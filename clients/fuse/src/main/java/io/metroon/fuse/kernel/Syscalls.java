@@ -105,6 +105,8 @@ final class Syscalls {
 
     static native int sched_yield();
 
+    static native int getpagesize();
+
     static native int access(byte[] path, int mode);
 
     static native int chdir(byte[] path);

@@ -29,6 +29,7 @@ import io.metroon.fuse.kernel.Operations.NewName;
 import io.metroon.fuse.kernel.Operations.Opened;
 import io.metroon.fuse.plain.ClusterFeatures.Feature;
 import java.nio.ByteBuffer;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,6 +119,9 @@ public final class FileHandles implements Operations.Files<Request> {
         OpenOptions options = truncates ? options(flags).truncate() : options(flags);
         if (truncates) {
             dropPrivileges(request, node, clearsSetId);
+        }
+        if (node.writers > 0) {
+            remote.call(Forwarding.returning(() -> remote.files.flushMode(node.inode)));
         }
         return remote.gates.opening(
                 node,
@@ -458,8 +462,19 @@ public final class FileHandles implements Operations.Files<Request> {
 
     /** Stores the buffered writes of all files, and fails as the close of one of them would. */
     void drainAll() {
+        drain(open.values());
+    }
+
+    /** The same for one file. */
+    void drain(Node file) {
+        drain(open.values().stream()
+                .filter(handle -> handle.writes && handle.node.equals(file))
+                .toList());
+    }
+
+    private void drain(Collection<Handle> some) {
         ErrnoException failure = null;
-        for (Handle handle : open.values()) {
+        for (Handle handle : some) {
             try {
                 change(handle, OpenFile::drain);
             } catch (ErrnoException failed) {

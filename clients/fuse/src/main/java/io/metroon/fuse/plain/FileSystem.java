@@ -21,7 +21,6 @@ import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
-import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Changes;
 import io.metroon.fuse.kernel.Operations.Entry;
@@ -164,7 +163,7 @@ public record FileSystem(
         Optional<MetroonPath> nameless = cache.isRemoved(node) ? remote.files.handlePath(node.inode) : Optional.empty();
         if (nameless.isPresent()) {
             // Programs use O_TMPFILE so that the file appears with its content.
-            remote.call(Forwarding.returning(() -> remote.files.flush(node.inode)));
+            files.drain(node);
             return add(
                     request.guard(),
                     List.of(parent),
