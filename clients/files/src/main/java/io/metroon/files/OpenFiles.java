@@ -608,6 +608,14 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** Whether a file's mode {@linkplain #setAttributes waits} behind buffered writes. The cluster checks an open by the mode that it has. */
+    public boolean defersMode(long inode) {
+        synchronized (calls.monitor) {
+            SharedFile file = byInode.get(inode);
+            return file != null && file.defersMode();
+        }
+    }
+
     /**
      * Changes attributes of a file, open or not, behind its buffered writes and in one round trip with them. The times and permission
      * bits of a new file with buffered writes wait for these.
@@ -722,18 +730,6 @@ public final class OpenFiles implements AutoCloseable {
         if (file != null) {
             flush(file);
         }
-    }
-
-    /** Waits until a mode that was {@linkplain #setAttributes set} behind buffered writes is in the cluster, which checks an open by it. */
-    public void flushMode(long inode) {
-        SharedFile file;
-        synchronized (calls.monitor) {
-            file = byInode.get(inode);
-            if (file == null || !file.defersMode()) {
-                return;
-            }
-        }
-        flush(file);
     }
 
     void flush(SharedFile file) {

@@ -478,13 +478,23 @@ class DelegatedWorkTest {
 
     /** Leaves a change in {@code q/d} for which the quota of {@code q} has no room, and returns a file outside with a buffered write. */
     private Descriptor logBesideAFullQuota(Machine machine) {
+        return logBesideAFullQuota(machine, false);
+    }
+
+    private Descriptor logBesideAFullQuota(Machine machine, boolean defersMode) {
         MetroonPath limited = rest.createDirectory(machine.path + "/q").path();
         rest.quotas().set(new Quota.Directory(limited), Quota.NONE.withBytes(1L << 30));
         machine.catchUp();
         Descriptor log = machine.kernel.open(ROOT, "log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        if (defersMode) {
+            machine.kernel.write(log, 0, "first");
+            machine.kernel.chmod(log, 0600);
+        }
         machine.kernel.mkdir(ROOT, "q/d");
         machine.kernel.writeFile(ROOT, "q/d/f", "answered");
-        machine.kernel.write(log, 0, "first");
+        if (!defersMode) {
+            machine.kernel.write(log, 0, "first");
+        }
         rest.createFile(limited + "/greedy");
         rest.setAttributes(limited + "/greedy", Attributes.NONE.size(1L << 30));
         return log;
@@ -509,6 +519,23 @@ class DelegatedWorkTest {
         kernel.write(log, 5, " second");
         kernel.close(log);
         assertThat(rest.readString("/m/log")).isEqualTo("first second");
+    }
+
+    @Test
+    @Tag("full")
+    void aFullQuota_delaysNoOpenOfAFileWhoseModeWaits() throws IOException {
+        Descriptor log = logBesideAFullQuota(here, true);
+        try {
+            Operations.Files<Caller> files = here.operations().files();
+            files.release(
+                    files.open(ROOT, log.node(), ModelKernel.O_RDONLY, false).handle());
+        } finally {
+            rest.delete("/m/q/greedy");
+        }
+
+        here.volume.awaitStored();
+        kernel.close(log);
+        assertThat(rest.readString("/m/log")).isEqualTo("first");
     }
 
     /** The kernel would drop them at a refusal. */

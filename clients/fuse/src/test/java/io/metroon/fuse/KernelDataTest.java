@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.MetroonPath;
-import io.metroon.client.Quota;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.guard.ShortReads;
@@ -329,26 +328,6 @@ class KernelDataTest {
         length.set(0);
         joining.flush(handle, 1);
         assertThat(rest.readString("/f")).endsWith("!" + piece);
-    }
-
-    @Test
-    void thePiecesOfAnAppendWithoutRoom_waitForIt_andTheOpenStaysUsable() {
-        WholeAppends joining =
-                new WholeAppends(new Translating.ToFiles<Request, Caller>(files, Request::caller) {}, caller -> 301);
-        long handle = open(APPENDS).handle();
-        String piece = "a".repeat(300);
-        Runnable last = () -> joining.write(Request.of(Machine.ROOT), handle, 300, UTF_8.encode("!"), APPENDS, false);
-        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(100));
-        joining.write(Request.of(Machine.ROOT), handle, 0, UTF_8.encode(piece), APPENDS, false);
-        assertThatThrownBy(last::run).hasMessage("EDQUOT");
-        assertThatThrownBy(last::run).hasMessage("EDQUOT");
-        assertThatThrownBy(() -> joining.sync(handle)).hasMessage("EDQUOT");
-
-        rest.quotas().set(new Quota.Directory(MetroonPath.ROOT), Quota.NONE.withBytes(1_000));
-        last.run();
-
-        assertThat(rest.readString("/f")).isEqualTo(piece + "!");
-        joining.flush(handle, 1);
     }
 
     private long lookUpAndReplace(String next) {

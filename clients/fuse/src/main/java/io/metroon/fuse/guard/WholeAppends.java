@@ -55,22 +55,20 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
             }
             record = new Begun(request, offset, ByteBuffer.allocate((int) length), flags, clearsSetId);
         }
-        int acknowledged = record.bytes.position();
         if (record.bytes.put(from).hasRemaining()) {
             begun.put(handle, record);
         } else {
-            sendComplete(handle, record, acknowledged);
+            sendComplete(handle, record);
         }
     }
 
     /** A program that is killed during the last piece has been told of none. Others may share its descriptor. */
-    private void sendComplete(long handle, Begun record, int acknowledged) {
+    private void sendComplete(long handle, Begun record) {
         try {
-            send(handle, record, acknowledged);
+            send(handle, record);
         } catch (ErrnoException refused) {
             if (refused.errno() == Errno.EINTR || Thread.currentThread().isInterrupted()) {
                 failed.remove(handle);
-                begun.remove(handle);
             }
             throw refused;
         }
@@ -82,20 +80,10 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
     }
 
     private void send(long handle, Begun record) {
-        send(handle, record, record.bytes.position());
-    }
-
-    /** Without room, the bytes that the kernel counts as written stay, and go before the next call of their open. */
-    private void send(long handle, Begun record, int acknowledged) {
         try {
             super.write(record.request, handle, record.offset, record.bytes.flip(), record.flags, record.clearsSetId);
         } catch (ErrnoException refused) {
-            if (refused.errno() == Errno.EDQUOT || refused.errno() == Errno.ENOSPC) {
-                ByteBuffer kept = ByteBuffer.allocate(acknowledged).put(record.bytes.slice(0, acknowledged));
-                begun.put(handle, new Begun(record.request, record.offset, kept, record.flags, record.clearsSetId));
-            } else {
-                failed.put(handle, refused.errno() == Errno.EINTR ? Errno.EIO : refused.errno());
-            }
+            failed.put(handle, refused.errno() == Errno.EINTR ? Errno.EIO : refused.errno());
             throw refused;
         }
     }
@@ -104,8 +92,7 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
     private void sendAbandoned(long handle) {
         Begun record = begun.get(handle);
         if (record != null
-                && (!record.bytes.hasRemaining()
-                        || lengths.applyAsLong(record.request.caller()) != record.bytes.capacity())
+                && lengths.applyAsLong(record.request.caller()) != record.bytes.capacity()
                 && begun.remove(handle, record)) {
             send(handle, record);
         }
@@ -150,7 +137,6 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
         try {
             Optional.ofNullable(begun.remove(handle)).ifPresent(record -> send(handle, record));
         } finally {
-            begun.remove(handle);
             failed.remove(handle);
             super.release(handle);
         }

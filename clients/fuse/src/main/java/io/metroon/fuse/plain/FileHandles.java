@@ -120,8 +120,8 @@ public final class FileHandles implements Operations.Files<Request> {
         if (truncates) {
             dropPrivileges(request, node, clearsSetId);
         }
-        if (node.writers > 0) {
-            remote.call(Forwarding.returning(() -> remote.files.flushMode(node.inode)));
+        if (node.writers > 0 && remote.files.defersMode(node.inode)) {
+            Stat unused = remote.settle(node.stat);
         }
         return remote.gates.opening(
                 node,
