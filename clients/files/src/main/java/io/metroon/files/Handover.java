@@ -11,7 +11,10 @@ import java.util.Set;
  * @param losses the inodes that have lost writes which no flush has reported
  */
 public record Handover(long lease, long lastHandle, List<Open> opens, Set<Long> losses) {
-    /** One open, under the caller's key. The path is encoded, and only for messages. */
+    /**
+     * One open, under the caller's key. The path is encoded, and only for messages. One that neither reads nor writes has no key: it is closed,
+     * and its unlocks are still due.
+     */
     public record Open(
             long key,
             long handle,
@@ -19,7 +22,11 @@ public record Handover(long lease, long lastHandle, List<Open> opens, Set<Long> 
             boolean reads,
             boolean writes,
             boolean lasting,
-            List<LockOwner> owners) {}
+            List<LockOwner> owners) {
+        boolean onlyUnlocks() {
+            return !reads && !writes;
+        }
+    }
 
     /** An owner that has last asked for a lock through an open. */
     public record LockOwner(long id, boolean flock, boolean granted) {}

@@ -2,6 +2,7 @@ package io.metroon.files;
 
 import io.metroon.client.ErrorCode;
 import io.metroon.client.Handle;
+import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Outcome;
@@ -49,6 +50,8 @@ record Handovers(OpenFiles files, Calls calls) {
                 losses.add(open.stat().inode());
             }
         });
+        files.all()
+                .forEach(file -> file.opens.forEach(open -> open.describeClose().ifPresent(kept::add)));
         return new Handover(files.leases.id(), files.leases.lastHandle(), kept, losses);
     }
 
@@ -78,10 +81,15 @@ record Handovers(OpenFiles files, Calls calls) {
                 LeaseKeeper.Held lease = files.leases.inherit(handover.lease(), handover.lastHandle(), found.size());
                 found.forEach((open, stat) -> {
                     Handle handle = new Handle(handover.lease(), open.handle());
-                    OpenFile file =
-                            files.inherit(stat, new OpenOptions(open.reads(), open.writes(), null, false, false));
+                    OpenFile file = files.inherit(
+                            stat,
+                            new OpenOptions(open.reads() || open.onlyUnlocks(), open.writes(), null, false, false));
                     file.inherit(new OpenHandle(lease, handle, path(handover, open)), open);
-                    opens.put(open.key(), file);
+                    if (open.onlyUnlocks()) {
+                        CompletableFuture<?> unused = file.startClose();
+                    } else {
+                        opens.put(open.key(), file);
+                    }
                 });
             }
         }
@@ -103,7 +111,10 @@ record Handovers(OpenFiles files, Calls calls) {
                             .<Operation>map(open -> new Operation.GetStat(path(handover, open), false))
                             .toList()));
             for (int i = 0; i < some.size(); i++) {
-                if (!Waits.isRefusal(Calls.failure(answers.get(i)), ErrorCode.EFENCED)) {
+                MetroonException failure = Calls.failure(answers.get(i));
+                // A close without an answer may have arrived.
+                boolean closed = some.get(i).onlyUnlocks() && failure instanceof RefusedException;
+                if (!closed && !Waits.isRefusal(failure, ErrorCode.EFENCED)) {
                     Outcome.Done done = answers.get(i).done();
                     found.put(some.get(i), done.entry());
                     synchronized (calls.monitor) {

@@ -71,6 +71,9 @@ public final class OpenFile implements AutoCloseable {
 
     private boolean closed;
 
+    /** The owners whose unlocks have failed at the close, and are repeated. */
+    private List<FileLocks.Owner> stillLocked = List.of();
+
     OpenFile(
             OpenFiles files,
             SharedFile file,
@@ -911,6 +914,18 @@ public final class OpenFile implements AutoCloseable {
                         owners));
     }
 
+    /** Empty unless it is closed, and another process must repeat its unlocks. */
+    Optional<Handover.Open> describeClose() {
+        List<Handover.LockOwner> owners = stillLocked.stream()
+                .filter(owner -> file.locks.openOf(owner) == null)
+                .map(owner -> new Handover.LockOwner(owner.id(), owner.flock(), true))
+                .toList();
+        return liveHandle()
+                .filter(held -> !owners.isEmpty() && held.id().lease() == files.leases.id())
+                .map(held -> new Handover.Open(0, held.id().id(), held.path().encoded(), false, false, false, owners));
+    }
+
+    /** An owner without a grant may have a lock all the same: its unlock has failed, or its request got no answer. */
     void inherit(OpenHandle held, Handover.Open open) {
         handle = held;
         lasting = open.lasting();
@@ -920,6 +935,8 @@ public final class OpenFile implements AutoCloseable {
             file.locks.asks(owner, this);
             if (one.granted()) {
                 file.locks.granted(owner);
+            } else {
+                CompletableFuture<?> unused = sendUnlockAll(owner);
             }
         }
     }
@@ -997,6 +1014,7 @@ public final class OpenFile implements AutoCloseable {
         return sendLock(next, file.queue::barrier).thenCompose(outcomes -> {
             Outcome outcome = outcomes.get(outcomes.size() - 1);
             if (next.size() > 1 && files.leases.mustRepeat(outcome)) {
+                stillLocked = left;
                 files.repeatSoon(() -> {
                     CompletableFuture<Outcome> unused = sendClose(held, left);
                 });

@@ -522,7 +522,7 @@ public final class OpenFiles implements AutoCloseable {
         return file;
     }
 
-    private List<SharedFile> all() {
+    List<SharedFile> all() {
         return Stream.concat(byInode.values().stream(), sole.stream()).toList();
     }
 
@@ -902,7 +902,9 @@ public final class OpenFiles implements AutoCloseable {
             handover = handovers.describe(opens, keptIfFailed);
             Set<OpenFile> others = new HashSet<>();
             all().forEach(file -> others.addAll(file.opens));
-            handover.opens().forEach(kept -> others.remove(opens.get(kept.key())));
+            handover.opens().stream()
+                    .filter(kept -> !kept.onlyUnlocks())
+                    .forEach(kept -> others.remove(opens.get(kept.key())));
             for (OpenFile open : others) {
                 CompletableFuture<?> unused = open.startClose();
             }

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -361,6 +362,37 @@ class OpenFilesTest {
                     return file.handle().isPresent();
                 });
             }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnlockWhoseLoginIsRefused_isRepeatedByTheNextProcess(boolean closes) {
+        direct.accounts().addUser("root", List.of(), "a long password");
+        AtomicReference<String> token = new AtomicReference<>();
+        try (MetroonClient root = asRoot();
+                MetroonClient rotating = withToken(token);
+                OpenFiles next = over(rotating);
+                OpenFiles rivals = over(root)) {
+            Accounts accounts = root.blocking().accounts();
+            Accounts.NewToken first = accounts.createToken(ALL_RIGHTS);
+            token.set(first.secret());
+            OpenFiles last = over(rotating);
+            OpenFile stays = last.open(A, CREATE);
+            OpenFile file = closes ? last.open(A, OpenOptions.READ_WRITE) : stays;
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            accounts.revokeToken(first.id());
+            Throwable unused = catchThrowable(closes ? file::close : () -> file.unlockAll(1, false));
+            Handover handover = last.suspend(Map.of(7L, stays));
+            token.set(accounts.createToken(ALL_RIGHTS).secret());
+            OpenFile rival = rivals.open(A, CREATE);
+            assertThat(rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isFalse();
+
+            Map<Long, OpenFile> opens = next.resume(handover);
+
+            assertThat(opens).containsOnlyKeys(7L);
+            opens.values().forEach(OpenFile::awaitQueue);
+            assertThat(rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isTrue();
         }
     }
 

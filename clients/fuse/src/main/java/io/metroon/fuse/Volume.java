@@ -242,9 +242,13 @@ final class Volume {
                 new InheritedNodes(cache, plain.remote(), exports, kernel, invalidator),
                 plain,
                 new Descriptors.Guards(paths, pages, appends, databases));
-        var unused = threads.scheduleWithFixedDelay(outer::tick, 1, 1, TimeUnit.SECONDS);
         restartable = outer;
+        var unused = threads.scheduleWithFixedDelay(this::recordOpenFiles, 1, 1, TimeUnit.SECONDS);
         return outer;
+    }
+
+    void recordOpenFiles() {
+        Objects.requireNonNull(restartable).tick();
     }
 
     /** The nodes that the command line names may be gone when the next process starts. */

@@ -312,6 +312,45 @@ class RestartTest {
         }
     }
 
+    @Test
+    void aShortReadAfterACrash_failsOnce_alsoIfTheFileHadGrownSinceItsOpen() throws IOException {
+        try (Machine here = mount(false)) {
+            here.kernel.writeFile(ROOT, "f", "a");
+            ModelKernel.Descriptor file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
+            rest.append("/f", " long text".getBytes(UTF_8));
+            here.catchUp();
+            here.operations().statusForSize(ROOT, file.node());
+            here.volume.recordOpenFiles();
+            here.restart(true, () -> rest.putContent(MetroonPath.of("/f"), "short".getBytes(UTF_8)));
+
+            assertThatThrownBy(() -> here.operations().files().read(file.handle(), 0, ByteBuffer.allocate(4_096)))
+                    .hasMessage("ESTALE");
+        }
+    }
+
+    @Test
+    void aLockedNamelessFileThatHasLostWrites_getsNoNameAfterARemount() throws IOException {
+        try (Machine here = mount(false)) {
+            Operations.Created made = here.operations()
+                    .files()
+                    .createNameless(
+                            ROOT,
+                            new Operations.NewName(Operations.ROOT, "/".getBytes(UTF_8), 0100640, 0),
+                            ModelKernel.O_RDWR);
+            var file = new ModelKernel.Descriptor(
+                    ROOT, made.entry().node(), made.opened().handle(), ModelKernel.O_RDWR);
+            here.kernel.change(file, new Operations.Changes(null, Machine.NOBODY.uid(), null, null, null, null, false));
+            lock(here, file, true, LockType.EXCLUSIVE);
+            here.kernel.write(file, 0, "over the quota");
+            rest.quotas().set(new Quota.User("nobody"), Quota.NONE.withBytes(1));
+            here.restart(false, () -> {});
+
+            assertThatThrownBy(() -> here.operations().link(ROOT, file.node(), Operations.ROOT, "f".getBytes(UTF_8)))
+                    .hasMessage("EIO");
+            assertThatThrownBy(() -> here.kernel.close(file)).hasMessage("EIO");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aShortReadOfAFileThatNoOtherClientHasCut_passes(boolean crashes) throws IOException {

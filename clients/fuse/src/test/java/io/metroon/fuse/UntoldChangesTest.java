@@ -120,14 +120,19 @@ class UntoldChangesTest {
     }
 
     /** Such a kernel takes a dropped name from the programs too, and getcwd(2) fails until somebody looks it up. */
-    @Test
-    void afterAGap_anOldKernelIsMadeToFindTheWorkingDirectoryAgain() {
+    @ParameterizedTest
+    @ValueSource(strings = {"gap", "remount"})
+    void anOldKernel_isMadeToFindTheWorkingDirectoryAgain(String after) {
         kernel.expiresNames = false;
         kernel.chdir(ROOT, "run/d");
         here.catchUp();
 
-        here.feed.loseNext();
-        here.catchUp();
+        if (after.equals("gap")) {
+            here.feed.loseNext();
+            here.catchUp();
+        } else {
+            here.restart(false, () -> {});
+        }
 
         await().atMost(Duration.ofSeconds(20))
                 .until(() -> kernel.walks.contains(List.of(Octets.of("run"), Octets.of("d"))));

@@ -187,7 +187,7 @@ public final class Invalidator implements Cache.Outdated {
         }
     }
 
-    /** A lookup during the outage may have failed. */
+    /** Lets an old kernel find the directories that are in use. A lookup during an outage may have failed. */
     @Override
     public void resumed() {
         later(Duration.ZERO, () -> cache.get().nodes().forEach(this::reattach));

@@ -63,6 +63,7 @@ final class Descriptor {
     private volatile long marks;
     private volatile long lease;
     private volatile long clusterHandle;
+    private volatile long recordedSize;
     private boolean recordsOwners;
     private int writes;
     private int pageWrites;
@@ -121,6 +122,11 @@ final class Descriptor {
 
     boolean has(long mark) {
         return (marks & mark) != 0;
+    }
+
+    /** The kernel's size, as this process has last recorded it. */
+    long recordedSize() {
+        return recordedSize;
     }
 
     long lease() {
@@ -199,6 +205,7 @@ final class Descriptor {
         }
         recordHandle(file.handle().orElse(NO_HANDLE));
         state.set(slot, KERNEL_SIZE_WORD, kernelSize);
+        recordedSize = kernelSize;
         boolean unstored = has(UNSTORED) && (writes > 0 || appends.hasUnstored(handle) || !file.isStored());
         mark((changes > 0 ? CHANGING : 0)
                 | (unstored ? marks & (UNSTORED | ANSWERED | WRITING) : 0)

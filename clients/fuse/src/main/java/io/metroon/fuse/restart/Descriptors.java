@@ -123,6 +123,10 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 // As after a crash, a holder that has lost data keeps its lock until it is closed.
                 if (guards.appends.hasUnstored(one.handle)
                         || !Objects.requireNonNull(files.get(one.handle)).isStored()) {
+                    if (nodes.cache().isRemoved(handles.node(one.handle))) {
+                        // So that it gets no name.
+                        damage.lostData(one, false);
+                    }
                     one.fail();
                 }
             } else if (holders.contains(one.handle)) {
@@ -301,11 +305,13 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
 
     // Records
 
-    /** Buffers are also sent without a request, and readers get their handles late. */
+    /** Buffers are also sent without a request, readers get their handles late, and other machines change sizes. */
     void updateAll() {
         losses.update();
         for (Descriptor one : open.values()) {
-            if (one.has(Descriptor.UNSTORED | Descriptor.LOCKED) || one.lease() == 0) {
+            if (one.has(Descriptor.UNSTORED | Descriptor.LOCKED)
+                    || one.lease() == 0
+                    || one.recordedSize() != kernelSize(one)) {
                 update(one);
             }
         }
@@ -336,12 +342,16 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         handles.file(one.handle).ifPresent(file -> {
             Optional<Handle> before = one.clusterHandle();
             one.setOwners(handles.lockOwners(one.handle));
-            Node node = nodes.cache().nodeIfKnown(one.node);
-            one.update(file, guards.appends, node == null ? 0 : node.inKernel.sizeMax());
+            one.update(file, guards.appends, kernelSize(one));
             if (before.isEmpty()) {
                 one.clusterHandle().ifPresent(now -> recent.opened(now.id()));
             }
         });
+    }
+
+    private long kernelSize(Descriptor one) {
+        Node node = nodes.cache().nodeIfKnown(one.node);
+        return node == null ? 0 : node.inKernel.sizeMax();
     }
 
     private Opened added(Opened opened, long node, int flags) {

@@ -90,6 +90,16 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
         return failure.errno() == Errno.EIO || failure.errno() == Errno.EINTR;
     }
 
+    /** Follows the drop of the names, when an old kernel has forgotten all directories but those in use. See {@link Invalidator#resumed}. */
+    void reattach() {
+        for (Inherited node : cache.inherited()) {
+            if (node.isDirectory()) {
+                find(node.id(), false);
+            }
+        }
+        invalidator.resumed();
+    }
+
     /** Drops the attributes. Returns the task that drops the names, for which requests must be served. */
     Runnable expire() {
         List<Inherited> all = cache.inherited();

@@ -26,12 +26,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The outermost layer of a mount that outlives its process. The layers below get only nodes and handles that they know. */
 public final class Restartable extends Forwarding<Caller> {
+    /** How long the kernel's FORGET for a dropped name may take. */
+    private static final long FORGET_MILLIS = 40;
+
     private final SharedState state;
     private final Lanes lanes;
     private final InheritedNodes nodes;
@@ -116,6 +120,10 @@ public final class Restartable extends Forwarding<Caller> {
         // As late as possible: until now the last process can take the mount back.
         state.slots(Kind.HANDOVER).forEach(state::remove);
         expiry = CompletableFuture.runAsync(dropNames, threads);
+        if (!nodes.kernel().canExpireNames()) {
+            CompletableFuture<?> unused = expiry.thenRunAsync(
+                    nodes::reattach, CompletableFuture.delayedExecutor(FORGET_MILLIS, TimeUnit.MILLISECONDS, threads));
+        }
         threads.execute(() -> open.forEach(this::follow));
         return Optional.ofNullable(saved).map(Saved::requests);
     }
