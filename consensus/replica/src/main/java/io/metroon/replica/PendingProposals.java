@@ -18,8 +18,8 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Commands proposed at this node that have not taken effect yet. They are proposed again when the leader changes; the
- * session table makes each take effect once. On the loop, except {@link #answer}.
+ * Commands proposed at this node that have not taken effect yet. They are proposed again when the leader changes, and once
+ * if they are lost on their way to it; the session table makes each take effect once. On the loop, except {@link #answer}.
  *
  * @param <R> a reply
  */
@@ -72,6 +72,7 @@ final class PendingProposals<R> {
         int unsettled;
 
         long lastTicket;
+        boolean wasLost;
 
         Pending(
                 long sequence,
@@ -269,7 +270,7 @@ final class PendingProposals<R> {
         if (appliedSession != session) {
             return;
         }
-        window.applied(appliedSequence);
+        repeat(window.applied(appliedSequence));
         Pending<R> command = remove(appliedSequence);
         attemptWaiting();
         if (command == null) {
@@ -280,6 +281,17 @@ final class PendingProposals<R> {
             command.future.completeExceptionally(unknown());
         } else {
             command.future.complete(new Committed<>(slot, reply));
+        }
+    }
+
+    /** Only once: behind a link that loses all, a command must time out, so that its caller tries another node. */
+    private void repeat(List<Long> lost) {
+        for (long lostSequence : lost) {
+            Pending<R> command = pending.get(lostSequence);
+            if (command != null && !command.wasLost) {
+                command.wasLost = true;
+                enqueue(command);
+            }
         }
     }
 
@@ -314,7 +326,7 @@ final class PendingProposals<R> {
         boolean isIdle = applied >= lastSlot
                 && clock.monotonicNanos() - receivedNanos > 2 * PeerNetwork.Receiver.SLOW_FRAME_NANOS;
         if (isIdle || applied > appliedSlot) {
-            window.tick();
+            repeat(window.tick());
         }
         if (applied > appliedSlot) {
             appliedSlot = applied;

@@ -1,7 +1,9 @@
 package io.metroon.replica;
 
 import io.metroon.consensus.ConsensusSettings;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -88,23 +90,31 @@ final class ProposalWindow {
         }
     }
 
-    /** A command took effect. */
-    void applied(long sequence) {
+    /** A command took effect. Returns those that this shows to be lost. */
+    List<Long> applied(long sequence) {
         Flight flight = inFlight.get(sequence);
         if (flight == null) {
-            return;
+            return List.of();
         }
         // Links and the leader keep the order, so earlier proposals were lost. Small commands would keep the timeout
         // from finding that out.
-        while (inFlight.containsKey(sequence)) {
-            remove(inFlight.keySet().iterator().next());
+        List<Long> lost = new ArrayList<>(0);
+        for (long first = oldest(); first != sequence; first = oldest()) {
+            lost.add(first);
+            remove(first);
         }
+        remove(sequence);
         losses = 0;
         double speed = (double) targetNanos() / Math.max(1, settledNanos - flight.proposedNanos());
         long fitting = (long) (flight.windowBytes() * Math.min(speed, 2));
         // A quick command in an empty window says nothing against a large one.
         long next = speed < 1 ? Math.min(allowance, fitting) : Math.max(allowance, fitting);
         allowance = Math.max(smallest, Math.min(largest, next));
+        return lost;
+    }
+
+    private long oldest() {
+        return inFlight.keySet().iterator().next();
     }
 
     private long targetNanos() {
@@ -142,12 +152,20 @@ final class ProposalWindow {
     /**
      * Handles a tick in which the log could have taken a command. If none takes effect for two election timeouts, and one more for
      * each message that they fill, the proposals were lost on the way. They may only be slow, so the next ones get twice the time.
+     *
+     * @return the small ones among them, whose copies would hardly slow the log further
      */
-    void tick() {
+    List<Long> tick() {
         long timeouts = 2 + Math.min(largeBytes / smallest, LOSS_MESSAGES_MAX);
         if (!inFlight.isEmpty() && ++quietTicks > (timeouts * electionTicks) << losses) {
             losses = Math.min(losses + 1, LOSS_DOUBLINGS_MAX);
+            List<Long> small = inFlight.entrySet().stream()
+                    .filter(flight -> isSmall(flight.getValue().bytes()))
+                    .map(Map.Entry::getKey)
+                    .toList();
             clear();
+            return small;
         }
+        return List.of();
     }
 }

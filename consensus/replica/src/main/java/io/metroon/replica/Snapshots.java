@@ -136,14 +136,14 @@ final class Snapshots<R> {
 
     /** See {@link Replica#checkpoint}. */
     CompletableFuture<Void> checkpoint() {
+        // Not on the apply lane, which may be waiting for the space that this frees.
+        keptFrom = Math.max(keptFrom, checkpointed == 0 ? newestSlot : checkpointed);
+        environment.snapshotLane().execute(this::tidy);
         CompletableFuture<Void> done = new CompletableFuture<>();
         environment.applyLane().execute(() -> {
             long slot = applier.slot();
             Optional<CompletableFuture<Void>> kept =
                     isUnfit() || slot == 0 || !applier.hasState() ? Optional.empty() : applier.keep();
-            // First, since the new state may have to wait for the space that this frees.
-            keptFrom = Math.max(keptFrom, checkpointed == 0 ? newestSlot : checkpointed);
-            environment.snapshotLane().execute(this::tidy);
             CompletableFuture<?> unused = kept.orElse(CompletableFuture.failedFuture(
                             new ReplicaException(ReplicaException.Kind.UNAVAILABLE, "this node has no state to keep")))
                     .whenComplete((durable, failed) -> {

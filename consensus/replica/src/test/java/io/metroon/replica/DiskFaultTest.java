@@ -218,6 +218,7 @@ class DiskFaultTest {
     private static final class UndeletableStates implements KeptStates {
         private final List<Kept> newestFirst = new CopyOnWriteArrayList<>();
         private Supplier<byte[]> notes = () -> new byte[0];
+        volatile CompletableFuture<Void> room = CompletableFuture.completedFuture(null);
 
         private record State(long slot, Supplier<byte[]> noted) implements Kept {
             @Override
@@ -244,6 +245,7 @@ class DiskFaultTest {
 
         @Override
         public CompletableFuture<Void> keep() {
+            room.join();
             byte[] note = notes.get();
             try {
                 newestFirst.add(0, new State(StateNote.decode(note).slot(), () -> note));
@@ -287,6 +289,29 @@ class DiskFaultTest {
 
             await().atMost(SETTLE).until(() -> cluster.isLogCut(1));
             assertThat(node.stopped).isEmpty();
+        }
+    }
+
+    @Test
+    void aCheckpoint_cutsTheLog_whileTheStateMachineWaitsForSpace(Vertx vertx) throws Exception {
+        try (LiveCluster cluster = new LiveCluster(vertx, root, 1, LiveCluster.settings(1_000))) {
+            UndeletableStates states = new UndeletableStates();
+            LiveCluster.Live node = cluster.start(1, new Ledger(Optional.of(states)));
+            for (int i = 0; i < 30; i++) {
+                propose(node, "x".repeat(100_000), SpaceEffect.SHRINKS).join();
+            }
+            node.replica.checkpoint().join();
+            assertThat(cluster.isLogCut(1)).isFalse();
+            states.room = new CompletableFuture<>();
+
+            CompletableFuture<Void> second = node.replica.checkpoint();
+
+            try {
+                await().atMost(SETTLE).until(() -> cluster.isLogCut(1));
+            } finally {
+                states.room.complete(null);
+            }
+            second.join();
         }
     }
 

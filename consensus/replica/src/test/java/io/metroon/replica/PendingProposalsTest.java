@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.Timeout.ThreadMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PendingProposalsTest {
     private static final long NONCE = 4;
@@ -100,6 +102,34 @@ class PendingProposalsTest {
 
         proposals.applied(1, 2, 3, "done");
         assertThat(tickets).hasSize(3);
+    }
+
+    @Test
+    void aCommandThatALaterOneHasPassed_isProposedAgain() {
+        openSession();
+        add(10_000);
+        add(10_000);
+
+        proposals.applied(1, 3, 3, "done");
+
+        assertThat(tickets).hasSize(3);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, 2", "10000, 1"})
+    void aCommandThatNeverReachesAnIdleLog_isProposedOnceMoreIfItIsSmall_andTimesOut(int bytes, int attempts) {
+        openSession();
+        clock.advance(Duration.ofMinutes(1));
+        add(bytes);
+
+        for (int tick = 0; tick < 20 * SETTINGS.consensus().electionTimeoutTicks(); tick++) {
+            proposals.tick(true, 2, 2);
+        }
+        clock.advance(TIMEOUT.plusMillis(1));
+        retry();
+
+        assertThat(tickets).hasSize(attempts);
+        assertThatThrownBy(() -> added.getNow(null)).hasMessageContaining("may have taken effect");
     }
 
     @Test
