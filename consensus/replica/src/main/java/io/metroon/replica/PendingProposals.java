@@ -270,8 +270,12 @@ final class PendingProposals<R> {
         if (appliedSession != session) {
             return;
         }
-        repeat(window.applied(appliedSequence));
+        List<Long> passed = window.applied(appliedSequence);
         Pending<R> command = remove(appliedSequence);
+        // Of several copies an earlier one may have taken effect, which has passed nothing.
+        if (command != null && command.unsettled == 1) {
+            repeat(passed);
+        }
         attemptWaiting();
         if (command == null) {
             return;

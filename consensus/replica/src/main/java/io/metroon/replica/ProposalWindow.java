@@ -90,7 +90,7 @@ final class ProposalWindow {
         }
     }
 
-    /** A command took effect. Returns those that this shows to be lost. */
+    /** A command took effect. Returns those that were proposed before it, and are still open. */
     List<Long> applied(long sequence) {
         Flight flight = inFlight.get(sequence);
         if (flight == null) {

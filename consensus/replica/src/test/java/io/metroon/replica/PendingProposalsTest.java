@@ -115,6 +115,18 @@ class PendingProposalsTest {
         assertThat(tickets).hasSize(3);
     }
 
+    @Test
+    void aCommandThatAnEarlierLeaderHad_showsNoLossOfOthers() {
+        openSession();
+        add(10_000);
+        add(100);
+        proposals.leaderKnown();
+
+        proposals.applied(1, 2, 3, "done");
+
+        assertThat(tickets).hasSize(4);
+    }
+
     @ParameterizedTest
     @CsvSource({"100, 2", "10000, 1"})
     void aCommandThatNeverReachesAnIdleLog_isProposedOnceMoreIfItIsSmall_andTimesOut(int bytes, int attempts) {
