@@ -11,6 +11,7 @@ import mmap
 import os
 import random
 import sys
+import tempfile
 from collections import deque
 from pathlib import Path
 
@@ -28,7 +29,7 @@ def empty(file: int, while_mapped: bool) -> None:
 
 
 def send(file: int, offset: int) -> bytes:
-    with open(os.memfd_create("sent"), "r+b", buffering=0) as sent:
+    with tempfile.TemporaryFile(buffering=0) as sent:
         length = os.sendfile(sent.fileno(), file, offset, 20_000)
         return os.pread(sent.fileno(), length, 0)
 
