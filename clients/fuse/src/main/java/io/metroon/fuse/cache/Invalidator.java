@@ -33,7 +33,8 @@ public final class Invalidator implements Cache.Outdated {
     public static final int THREADS = 5;
 
     private static final Duration AGAIN = Duration.ofMillis(40);
-    private static final Duration DROPS_WAIT = Duration.ofSeconds(1);
+    private static final Duration LOOK = Duration.ofMillis(2);
+    private static final int LOOKS_MAX = 500;
     private static final int QUEUED_MAX = 32_768;
 
     private final KernelCache kernel;
@@ -140,12 +141,12 @@ public final class Invalidator implements Cache.Outdated {
      */
     public void awaitDrops(Node node) {
         long version = node.stat.version();
-        long deadline = System.nanoTime() + DROPS_WAIT.toNanos();
-        while (hasDrops(node)
-                && !cache.get().hasHeardOfChange(node, version)
-                && System.nanoTime() - deadline < 0
-                && !Thread.currentThread().isInterrupted()) {
-            LockSupport.parkNanos(AGAIN.toNanos() / 20);
+        for (int look = 0; look < LOOKS_MAX && hasDrops(node); look++) {
+            if (cache.get().hasHeardOfChange(node, version)
+                    || Thread.currentThread().isInterrupted()) {
+                return;
+            }
+            LockSupport.parkNanos(LOOK.toNanos());
         }
     }
 
