@@ -331,7 +331,7 @@ final class PeerLink {
     void close() {
         closed = true;
         if (socket != null) {
-            socket.close();
+            abort(socket);
         }
     }
 }

@@ -225,6 +225,17 @@ class DeadConnectionTest {
     }
 
     @Test
+    void aClose_doesNotWaitForUnsentBytes() {
+        two.swallow();
+        one.swallow();
+        int before = two.frames.get();
+        one.send(two, 15 << 20);
+        soon.during(Duration.ofMillis(500)).until(() -> two.frames.get() <= before + 1);
+
+        assertThat(one.network().close().toCompletionStage()).succeedsWithin(Duration.ofSeconds(20));
+    }
+
+    @Test
     void aFormerMember_isSentNoReports_soSilenceMeansNothing() {
         EpochConfig alone = EpochConfig.ofMajorities(2, EpochConfig.Engine.PAXOS, List.of(one.member()));
         one.network().reach(alone, List.of(two.member()));
