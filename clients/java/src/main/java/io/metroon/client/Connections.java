@@ -226,7 +226,7 @@ final class Connections {
     }
 
     /** Closes the connections that have been idle for so long. */
-    private synchronized void discardIdle(Duration atLeast) {
+    synchronized void discardIdle(Duration atLeast) {
         long now = System.nanoTime();
         while (!idle.isEmpty() && now - idle.getLast().sinceNanos >= atLeast.toNanos()) {
             discard(idle.removeLast().connection);

@@ -34,6 +34,11 @@ record HttpReply(
     private static final byte[] WRONG_TOKEN =
             "{\"code\":\"EAUTH\",\"detail\":\"a wrong, expired or revoked token\"}".getBytes(StandardCharsets.UTF_8);
 
+    private static final int MISDIRECTED = 421;
+    private static final byte[] NO_NODE =
+            "{\"code\":\"HTTP404\",\"detail\":\"HTTP status 404, not from a node: check the endpoint and its proxy\"}"
+                    .getBytes(StandardCharsets.UTF_8);
+
     /**
      * This reply, or a 401 if its {@code WWW-Authenticate} says that the token is wrong. A node that has seen many wrong tokens refuses
      * them with 429, in WebHDFS with 403, and asks for a minute's rest. But it takes a valid token at once.
@@ -41,6 +46,13 @@ record HttpReply(
     HttpReply withChallenge(@Nullable String challenge) {
         return challenge != null && (status == 429 || status == 403) && challenge.contains("error=\"invalid_token\"")
                 ? new HttpReply(401, revision, "", -1, false, false, WRONG_TOKEN)
+                : this;
+    }
+
+    /** This reply to a route of {@code /v1}. Each 404 of a node has a code, and that of a proxy without a route must not count as an absent file. */
+    HttpReply ofOwnRoute() {
+        return status == 404 && OperationReply.of(this).body().problem().code() == null
+                ? new HttpReply(MISDIRECTED, revision, "", -1, false, false, NO_NODE)
                 : this;
     }
 

@@ -480,7 +480,8 @@ public final class MetroonClient implements AutoCloseable {
 
         /**
          * The time limit for a call, including retries; 10 s by default. Uploads and downloads may take longer: the
-         * limit starts again when a connection breaks after some progress.
+         * limit starts again when a connection breaks after some progress. So may a call that had to wait for a connection or
+         * for a place in a batch: up to three times as long.
          */
         public Builder timeout(Duration whole) {
             timeout = Transport.positive(whole);

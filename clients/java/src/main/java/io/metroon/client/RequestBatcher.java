@@ -175,9 +175,27 @@ final class RequestBatcher {
             finished();
             return;
         }
-        CompletableFuture<?> answered =
-                due.size() > 1 || goesInBatch(due.get(0)) ? sendTogether(due) : sendAlone(due.get(0));
-        Pending.whenDone(answered, (done, failure) -> finished());
+        CompletableFuture<?> answered;
+        try {
+            answered = due.size() > 1 || goesInBatch(due.get(0)) ? sendTogether(due) : sendAlone(due.get(0));
+        } catch (RuntimeException | OutOfMemoryError unexpected) {
+            answered = CompletableFuture.failedFuture(unexpected);
+        }
+        Pending.whenDone(answered, (done, failure) -> {
+            if (failure != null) {
+                due.forEach(call -> abandon(call, Pending.cause(failure)));
+            }
+            finished();
+        });
+    }
+
+    /** The error reaches only the thread that sends for all, so the others would wait for ever. */
+    private static void abandon(Waiting call, Throwable unexpected) {
+        String message = "the request has failed in this process: " + unexpected;
+        call.answer.completeExceptionally(
+                call.keyed.operation().changes()
+                        ? new OutcomeUnknownException("", message)
+                        : new UnavailableException(message));
     }
 
     private boolean late(Waiting call) {

@@ -245,11 +245,11 @@ final class RetryingSender {
                 }
                 try {
                     if (reply != null) {
-                        answered(endpoint, reply);
+                        answered(endpoint, call.marksReplayedRefusals() ? reply.ofOwnRoute() : reply);
                     } else {
                         failed(endpoint, Pending.cause(Objects.requireNonNull(failure)));
                     }
-                } catch (RuntimeException unexpected) {
+                } catch (RuntimeException | OutOfMemoryError unexpected) {
                     maybeHappened = true;
                     lastFailure = endpoint + ": " + unexpected;
                     giveUp();
@@ -261,7 +261,7 @@ final class RetryingSender {
         private CompletableFuture<HttpReply> start(java.net.URI endpoint, Duration timeout) {
             try {
                 return exchange.start(endpoint, call, timeout);
-            } catch (RuntimeException unexpected) {
+            } catch (RuntimeException | OutOfMemoryError unexpected) {
                 return CompletableFuture.failedFuture(unexpected);
             }
         }
@@ -314,7 +314,7 @@ final class RetryingSender {
 
         /** Whether only this attempt is known to have done nothing. */
         private boolean saysNothingOfEarlier(HttpReply reply) {
-            if (reply.status() < 400) {
+            if (reply.status() < 300) {
                 return false;
             }
             if (!call.marksReplayedRefusals()) {

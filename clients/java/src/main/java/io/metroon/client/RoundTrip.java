@@ -38,6 +38,7 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     /** Whether a thread of the transport has it. */
     private boolean mayBlock;
 
+    private boolean reused;
     private boolean sent;
     private boolean written;
     private boolean unwritable;
@@ -143,6 +144,7 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
             connections.discard(idle);
             idle = null;
         }
+        reused = idle != null;
         connection = idle != null ? idle : mayBlock ? open() : connections.openAtOnce();
         extend();
         return connection;
@@ -237,6 +239,9 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
         }
         if (failure instanceof SocketTimeoutException) {
             connections.timedOut(used);
+        } else if (failure instanceof IOException && reused && reader.status() == 0) {
+            // A balancer that has failed over resets each of the others only when it is used.
+            connections.discardIdle(Duration.ZERO);
         }
         connections.release(null);
         Throwable cause = Pending.cause(failure);

@@ -385,7 +385,7 @@ class ClientRetryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"507, ENOSPC", "401, EAUTH", "403, EACCES", "404, ENOSYS", "408, EPROTO"})
+    @CsvSource({"507, ENOSPC", "401, EAUTH", "403, EACCES", "404, ENOSYS", "408, EPROTO", "404, ''", "302, ''"})
     void aRefusalBeforeTheKeyIsLookedAt_leavesAnEarlierAttemptUnknown(int status, String code) {
         try (LoopbackCluster one = LoopbackCluster.start(1);
                 MetroonClient client = client(one.endpoints()).build()) {
@@ -395,6 +395,18 @@ class ClientRetryTest {
                     .isInstanceOf(OutcomeUnknownException.class);
             assertThat(one.effects()).isEqualTo(1);
             assertThat(one.node(1).requests()).hasSizeLessThanOrEqualTo(3);
+        }
+    }
+
+    @Test
+    void aProxyWithoutARoute_makesNoFileAbsent() {
+        try (LoopbackCluster one = LoopbackCluster.start(1);
+                MetroonClient client = client(one.endpoints()).build()) {
+            one.node(1).refuse(1, 404, "");
+
+            assertThatThrownBy(() -> client.blocking().exists("/"))
+                    .isInstanceOf(RefusedException.class)
+                    .hasMessageContaining("not from a node");
         }
     }
 

@@ -6,6 +6,7 @@ import io.metroon.client.loopback.LoopbackCluster;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,26 @@ class RequestBatcherTest {
         together().forEach(CompletableFuture::join);
         assertThat(cluster.node(1).requests()).hasSize(3);
         assertThat(cluster.effects()).isEqualTo(64);
+    }
+
+    @Test
+    void aFullHeap_failsTheCallsOfItsRequest_andNoLaterOnes() {
+        AtomicBoolean full = new AtomicBoolean();
+        client.onLanes((session, lanes) -> {
+            if (full.get()) {
+                throw new OutOfMemoryError("Java heap space");
+            }
+        });
+        full.set(true);
+        for (int request = 0; request < 3; request++) {
+            assertThat(client.createFile("/lost"))
+                    .failsWithin(Duration.ofSeconds(20))
+                    .withThrowableThat()
+                    .withCauseInstanceOf(OutcomeUnknownException.class);
+        }
+        full.set(false);
+
+        assertThat(client.createFile("/f")).succeedsWithin(Duration.ofMinutes(1));
     }
 
     @Test

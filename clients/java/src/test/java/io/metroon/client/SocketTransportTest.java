@@ -196,6 +196,32 @@ class SocketTransportTest {
     }
 
     @Test
+    void afterAnIdleConnectionWasResetAtItsUse_theOthersCarryNoRequest() throws IOException {
+        try (Transport fresh = Transport.open(true, 2, Tls.USUAL)) {
+            CompletableFuture<HttpReply> first = fresh.send(node, GET, LONG);
+            try (Socket older = listener.accept()) {
+                CompletableFuture<HttpReply> second = fresh.send(node, GET, LONG);
+                try (Socket newer = listener.accept()) {
+                    server.close();
+                    server = older;
+                    answer(OK);
+                    first.join();
+                    server = newer;
+                    answer(OK);
+                    second.join();
+                    CompletableFuture<HttpReply> lost = fresh.send(node, GET, LONG);
+                    String unused = readHead();
+                    server.close();
+                    assertThat(failureOf(lost).sent()).isTrue();
+                }
+
+                older.setSoTimeout(10_000);
+                assertThat(older.getInputStream().read()).isEqualTo(-1);
+            }
+        }
+    }
+
+    @Test
     void aRefusal_isRead_whileTheBodyIsStillBeingWritten() throws IOException {
         HttpCall large = new HttpCall("PUT", "/", Map.of(), new byte[32 << 20], "key");
         CompletableFuture<HttpReply> reply = transport.send(node, large, LONG);

@@ -82,7 +82,7 @@ public final class LoopbackNode {
         uploadFaults.addAll(List.of(next));
     }
 
-    /** Refuses so many requests after those with faults, without a look at their keys. */
+    /** Refuses so many requests after those with faults, without a look at their keys. Without a code it answers as a proxy. */
     public void refuse(int times, int status, String code) {
         refusals.addAll(Collections.nCopies(times, new Problem(status, code, "/")));
     }
@@ -206,7 +206,11 @@ public final class LoopbackNode {
     }
 
     private void problem(HttpExchange exchange, int status, String code) throws IOException {
-        send(exchange, status, LoopbackCluster.document(new Problem(status, code, "/")), false);
+        if (code.isEmpty()) {
+            sendBytes(exchange, status, "a page of a proxy".getBytes(StandardCharsets.UTF_8));
+        } else {
+            send(exchange, status, LoopbackCluster.document(new Problem(status, code, "/")), false);
+        }
     }
 
     private void answer(HttpExchange exchange, String target, byte[] body) throws IOException {
