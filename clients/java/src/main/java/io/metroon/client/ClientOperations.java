@@ -361,8 +361,8 @@ final class ClientOperations {
         return Pending.ofRead(inFlight.track(() -> calls.readSlowly(target, readMode, deadline())), reply -> {
             JsonNode json = OperationReply.of(reply).json();
             if (reply.status() >= 300) {
-                String code =
-                        reply.status() == 404 ? "ENOENT" : reply.status() == 403 ? "EACCES" : "HTTP" + reply.status();
+                boolean absent = reply.status() == 404 && json.has("RemoteException");
+                String code = absent ? "ENOENT" : reply.status() == 403 ? "EACCES" : "HTTP" + reply.status();
                 String detail = json.path("RemoteException").path("message").asText("HTTP status " + reply.status());
                 throw new RefusedException(code, reply.status(), path, detail);
             }

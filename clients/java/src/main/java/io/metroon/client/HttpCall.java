@@ -118,7 +118,7 @@ record HttpCall(
 
     /** WebHDFS and WebDAV don't, and their status doesn't tell why they refuse. */
     boolean marksReplayedRefusals() {
-        return target.startsWith("/v1/");
+        return target.startsWith("/v1/") || target.equals("/v1");
     }
 
     /** Whether it is a write that a node holds back until the file has {@link Operation.Write#minSize}. */

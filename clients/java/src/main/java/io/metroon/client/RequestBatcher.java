@@ -167,7 +167,7 @@ final class RequestBatcher {
         for (Waiting call : batch) {
             if (late(call)) {
                 call.answer.completeExceptionally(new UnavailableException("timed out before it could be sent"));
-            } else {
+            } else if (!call.answer.isDone()) {
                 due.add(call);
             }
         }
@@ -192,10 +192,9 @@ final class RequestBatcher {
     /** The error reaches only the thread that sends for all, so the others would wait for ever. */
     private static void abandon(Waiting call, Throwable unexpected) {
         String message = "the request has failed in this process: " + unexpected;
+        String key = call.keyed.key();
         call.answer.completeExceptionally(
-                call.keyed.operation().changes()
-                        ? new OutcomeUnknownException("", message)
-                        : new UnavailableException(message));
+                key.isEmpty() ? new UnavailableException(message) : new OutcomeUnknownException(key, message));
     }
 
     private boolean late(Waiting call) {

@@ -133,7 +133,7 @@ final class Watching {
             return;
         }
         if (reply != null && reply.status() >= 300 && !reply.nothingHappened() && !reply.unknown()) {
-            end(OperationReply.of(reply).refusal());
+            end(OperationReply.of(reply.ofOwnRoute()).refusal());
             return;
         }
         if (events.begun || !everConnected) {

@@ -398,15 +398,20 @@ class ClientRetryTest {
         }
     }
 
-    @Test
-    void aProxyWithoutARoute_makesNoFileAbsent() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aProxyWithoutARoute_makesNoFileAbsent(boolean ofWebHdfs) {
         try (LoopbackCluster one = LoopbackCluster.start(1);
                 MetroonClient client = client(one.endpoints()).build()) {
             one.node(1).refuse(1, 404, "");
 
-            assertThatThrownBy(() -> client.blocking().exists("/"))
-                    .isInstanceOf(RefusedException.class)
-                    .hasMessageContaining("not from a node");
+            assertThatThrownBy(
+                            ofWebHdfs
+                                    ? () -> client.blocking().contentSummary("/")
+                                    : () -> client.blocking().exists("/"))
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.code()).isEqualTo("HTTP404"));
         }
     }
 

@@ -74,7 +74,7 @@ class RequestBatcherTest {
             assertThat(client.createFile("/lost"))
                     .failsWithin(Duration.ofSeconds(20))
                     .withThrowableThat()
-                    .withCauseInstanceOf(OutcomeUnknownException.class);
+                    .withCauseInstanceOf(UnavailableException.class);
         }
         full.set(false);
 

@@ -45,6 +45,10 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
             } catch (UnavailableException failure) {
                 pause(failure);
             } catch (RefusedException refused) {
+                if (isOfProxy(refused)) {
+                    pause(refused);
+                    continue;
+                }
                 if (unknown != null
                         && (refused.is(ErrorCode.EKEYEXPIRED)
                                 || refused.is(ErrorCode.EKEYREUSED)
@@ -64,6 +68,11 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                 pause(refused);
             }
         }
+    }
+
+    /** It has no route to the nodes, or asks for a login of its own. */
+    private static boolean isOfProxy(RefusedException refused) {
+        return refused.code().equals("HTTP404") || refused.code().startsWith("HTTP3");
     }
 
     private long commit(List<Operation> operations, @Nullable String key) {

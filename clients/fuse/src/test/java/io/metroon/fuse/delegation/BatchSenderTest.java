@@ -20,12 +20,20 @@ import org.junit.jupiter.api.Test;
 @Tag("full")
 class BatchSenderTest {
     private static final String REPLAYED = "replayed ";
+    private static final String PROXY = "404 page not found";
     private static final Map<String, Integer> STATUS =
-            Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410);
+            Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410, PROXY, 404);
 
     @Test
     void aBatchThatMayBeStored_keepsItsKeyWhileTheDiskIsLow() throws IOException {
         List<String> keys = keysOfAttempts("ETIMEDOUT", "ENOSPC", "ENOSPC", "ENOSPC", "EFENCED");
+
+        assertThat(keys).hasSize(5).containsOnly(keys.get(0));
+    }
+
+    @Test
+    void aProxyWithoutARoute_onlyDelaysABatch() throws IOException {
+        List<String> keys = keysOfAttempts("ETIMEDOUT", PROXY, PROXY, PROXY, "EFENCED");
 
         assertThat(keys).hasSize(5).containsOnly(keys.get(0));
     }
@@ -57,8 +65,8 @@ class BatchSenderTest {
                     exchange.getResponseHeaders().add("Idempotency-Replayed", "true");
                 }
                 keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
-                byte[] body =
-                        "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error).getBytes(UTF_8);
+                byte[] body = (error.equals(PROXY) ? error : "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error))
+                        .getBytes(UTF_8);
                 exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
                 exchange.sendResponseHeaders(STATUS.getOrDefault(error, 500), body.length);
                 exchange.getResponseBody().write(body);

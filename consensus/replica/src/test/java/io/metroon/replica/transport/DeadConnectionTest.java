@@ -228,9 +228,10 @@ class DeadConnectionTest {
     void aClose_doesNotWaitForUnsentBytes() {
         two.swallow();
         one.swallow();
-        int before = two.frames.get();
+        int downs = one.downs.get();
         one.send(two, 15 << 20);
-        soon.during(Duration.ofMillis(500)).until(() -> two.frames.get() <= before + 1);
+        // Until the buffers on the way are full.
+        soon.during(Duration.ofMillis(500)).until(() -> one.downs.get() == downs);
 
         assertThat(one.network().close().toCompletionStage()).succeedsWithin(Duration.ofSeconds(20));
     }
