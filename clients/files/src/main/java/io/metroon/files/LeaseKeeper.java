@@ -11,7 +11,9 @@ import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -33,6 +35,9 @@ final class LeaseKeeper {
     /** How long a close waits for an open to go with. */
     private static final long CLOSE_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
+    /** Twice as long as a node may hold a request, as it does for a recall. */
+    static final long LATE_OPEN_NANOS = TimeUnit.MINUTES.toNanos(2);
+
     private static final int CLOSES_MAX = 200;
 
     private final Calls calls;
@@ -52,10 +57,14 @@ final class LeaseKeeper {
 
     private record Opening(Operation operation, Consumer<Outcome> handler) {}
 
+    /** The handle of an open that got no answer. Its close may overtake it, and so is sent once more. */
+    private record Unanswered(OpenHandle handle, long nanos) {}
+
     /** One lease, from the request for it to its end. */
     static final class Held {
         private final CompletableFuture<Long> id = new CompletableFuture<>();
         private final List<OpenHandle> unclosed = new ArrayList<>();
+        private final Deque<Unanswered> unanswered = new ArrayDeque<>();
         /** Counts each from the start of its open until the cluster has closed it. */
         private int handles;
 
@@ -196,6 +205,7 @@ final class LeaseKeeper {
             }
             if (failure instanceof OutcomeUnknownException) {
                 closeSoon(handle);
+                lease.unanswered.add(new Unanswered(handle, nanoClock.getAsLong()));
             } else {
                 released(lease);
             }
@@ -343,6 +353,10 @@ final class LeaseKeeper {
             return;
         }
         long now = nanoClock.getAsLong();
+        while (!lease.unanswered.isEmpty() && now - lease.unanswered.element().nanos >= LATE_OPEN_NANOS) {
+            lease.handles++;
+            closeSoon(lease.unanswered.remove().handle);
+        }
         int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS && !pausesReleases() ? lease.unclosed.size() : 0;
         for (; due > 0; due -= CLOSES_MAX) {
             sendCloses(lease, List.of());

@@ -339,6 +339,31 @@ class OpenFilesTest {
     }
 
     @Test
+    void anUnansweredOpen_thatLandsAfterItsClose_isClosedAgain() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)));
+                OpenFile keepsTheLease = impatient.open(B, CREATE)) {
+            relay.holdChanges();
+            assertThatThrownBy(() -> impatient.open(A, CREATE)).isInstanceOf(OutcomeUnknownException.class);
+            relay.passLaterRequests();
+            eventually(() -> {
+                synchronized (impatient.calls.monitor) {
+                    return impatient.leases.closeDownTo(1);
+                }
+            });
+            relay.release();
+            eventually(() -> direct.leases().list().get(0).handles() == 2);
+
+            nanos.addAndGet(LeaseKeeper.LATE_OPEN_NANOS);
+            eventually(() -> {
+                nanos.addAndGet(OpenFiles.BUFFERED_NANOS);
+                impatient.tick();
+                return direct.leases().list().get(0).handles() == 1;
+            });
+            assertThat(keepsTheLease.handle()).isPresent();
+        }
+    }
+
+    @Test
     void aLastingOpen_asksAgainForAHandleWhoseLoginWasRefused() {
         direct.putContent(A, "small");
         direct.accounts().addUser("root", List.of(), "a long password");
