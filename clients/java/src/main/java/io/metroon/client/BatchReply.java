@@ -58,8 +58,8 @@ record BatchReply(
         MetroonException own = keyed.operation().changes()
                 ? new OutcomeUnknownException(keyed.key(), message)
                 : new UnavailableException(message);
-        if (failure != null && !(failure instanceof MetroonException)) {
-            own.initCause(failure);
+        if (failure != null) {
+            own.initCause(failure instanceof MetroonException ? failure.getCause() : failure);
         }
         throw own;
     }

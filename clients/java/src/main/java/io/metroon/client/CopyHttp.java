@@ -42,6 +42,10 @@ final class CopyHttp {
         }
     }
 
+    static boolean hasCode(HttpReply refusal) {
+        return CODE.matcher(new String(refusal.body(), StandardCharsets.UTF_8)).find();
+    }
+
     private static String find(Pattern pattern, String body, String otherwise) {
         Matcher found = pattern.matcher(body);
         return found.find() ? found.group(1) : otherwise;

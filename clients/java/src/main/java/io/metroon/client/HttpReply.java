@@ -49,11 +49,23 @@ record HttpReply(
                 : this;
     }
 
-    /** This reply to a route of {@code /v1}. Each 404 of a node has a code, and that of a proxy without a route must not count as an absent file. */
+    /** This reply, unless it is the 404 of a proxy, which must not count as an absent file. */
     HttpReply ofOwnRoute() {
-        return status == 404 && OperationReply.of(this).body().problem().code() == null
+        return status == 404 && isOfProxy()
                 ? new HttpReply(MISDIRECTED, revision, "", -1, false, false, NO_NODE)
                 : this;
+    }
+
+    /**
+     * Whether a proxy has passed nothing on: it has no route, or asks for a login of its own. Each 404 of a node names its cause. A node redirects
+     * only the content of WebHDFS, and has then done nothing either.
+     */
+    boolean isOfProxy() {
+        if (status != 404) {
+            return status / 100 == 3 && status != 304;
+        }
+        OperationReply reply = OperationReply.of(this);
+        return reply.body().problem().code() == null && !reply.json().has("RemoteException") && !CopyHttp.hasCode(this);
     }
 
     /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. WebHDFS says so with 403. */

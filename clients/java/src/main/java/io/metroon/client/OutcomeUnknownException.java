@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  * request with the same idempotency key within 24 hours. It never takes effect twice. Calls that were sent together are
  * one request, {@code POST /v1/batch}, with one key. The answer for a generated key may be dropped sooner. A repetition is then refused with
  * {@code EKEYEXPIRED}, which says nothing of the first attempt. So {@linkplain MetroonClient#execute(Operation, String) pass your own key} for a
- * change that you may repeat.
+ * change that you may repeat. If a node has already said that the answer is gone, that refusal is the {@linkplain #getCause cause}: don't repeat the change.
  */
 public final class OutcomeUnknownException extends MetroonException {
     private static final long serialVersionUID = 1L;

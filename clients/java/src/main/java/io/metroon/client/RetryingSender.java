@@ -245,7 +245,7 @@ final class RetryingSender {
                 }
                 try {
                     if (reply != null) {
-                        answered(endpoint, call.marksReplayedRefusals() ? reply.ofOwnRoute() : reply);
+                        answered(endpoint, reply);
                     } else {
                         failed(endpoint, Pending.cause(Objects.requireNonNull(failure)));
                     }
@@ -283,7 +283,7 @@ final class RetryingSender {
                 lastFailure = endpoint + ": " + OperationReply.of(reply).detail();
                 endpoints.answered(endpoint);
                 transport.schedule(IN_PROGRESS_PAUSE, () -> askAgain(endpoint));
-            } else if (reply.nothingHappened() || reply.unknown() || inJson != null) {
+            } else if (reply.nothingHappened() || reply.unknown() || inJson != null || hasLostRoute(reply)) {
                 // A change that may have happened keeps its bytes: with others its key would be refused.
                 maybeHappened |= reply.unknown();
                 lastFailure = endpoint + ": " + OperationReply.of(reply).detail();
@@ -296,8 +296,13 @@ final class RetryingSender {
                 askForReplay(reply);
             } else {
                 endpoints.answered(endpoint);
-                answer.complete(reply);
+                answer.complete(call.marksReplayedRefusals() ? reply.ofOwnRoute() : reply);
             }
+        }
+
+        /** Before the first answer of a node, a wrong endpoint is more likely. And a proxy may pass on nothing but {@code /v1}. */
+        private boolean hasLostRoute(HttpReply reply) {
+            return reply.isOfProxy() && call.marksReplayedRefusals() && revisionSeen() > 0;
         }
 
         /** Not if the time may end before the answer, which would leave the outcome unknown. */
@@ -317,6 +322,9 @@ final class RetryingSender {
             if (reply.status() < 300) {
                 return false;
             }
+            if (reply.isOfProxy()) {
+                return true;
+            }
             if (!call.marksReplayedRefusals()) {
                 return reply.status() == 401 || reply.status() == 507 || reply.isKeyExpired();
             }
@@ -332,7 +340,10 @@ final class RetryingSender {
         private void askForReplay(HttpReply refusal) {
             if (isEarly(refusal)) {
                 transport.schedule(IN_PROGRESS_PAUSE, this::next);
-            } else if (askedForReplay || call.isBatch() || refusal.isKeyExpired()) {
+            } else if (refusal.isKeyExpired()) {
+                answer.completeExceptionally(
+                        unknown().initCause(OperationReply.of(refusal).refusal()));
+            } else if (askedForReplay || call.isBatch()) {
                 giveUp();
             } else {
                 askedForReplay = true;
@@ -388,15 +399,19 @@ final class RetryingSender {
         }
 
         private void giveUp() {
-            String last = lastFailure == null ? "" : "; last: " + lastFailure;
-            if (maybeHappened && call.changes()) {
-                answer.completeExceptionally(new OutcomeUnknownException(
-                        call.key(),
-                        "no node confirmed whether the change took effect (key " + call.key() + ")" + last));
-            } else {
-                answer.completeExceptionally(
-                        new UnavailableException("no node of " + endpoints.known() + " could answer" + last));
-            }
+            answer.completeExceptionally(
+                    maybeHappened && call.changes()
+                            ? unknown()
+                            : new UnavailableException("no node of " + endpoints.known() + " could answer" + last()));
+        }
+
+        private OutcomeUnknownException unknown() {
+            return new OutcomeUnknownException(
+                    call.key(), "no node confirmed whether the change took effect (key " + call.key() + ")" + last());
+        }
+
+        private String last() {
+            return lastFailure == null ? "" : "; last: " + lastFailure;
         }
     }
 }

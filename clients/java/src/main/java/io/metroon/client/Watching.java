@@ -132,7 +132,11 @@ final class Watching {
             end(null);
             return;
         }
-        if (reply != null && reply.status() >= 300 && !reply.nothingHappened() && !reply.unknown()) {
+        if (reply != null
+                && reply.status() >= 300
+                && !reply.nothingHappened()
+                && !reply.unknown()
+                && !(everConnected && reply.isOfProxy())) {
             end(OperationReply.of(reply.ofOwnRoute()).refusal());
             return;
         }

@@ -35,8 +35,9 @@ public final class WebHdfs {
                 new StringBuilder("/webhdfs/v1" + path.encoded() + "?op=" + PercentCode.encode(operation));
         parameters.forEach((name, value) ->
                 target.append('&').append(PercentCode.encode(name)).append('=').append(PercentCode.encode(value)));
-        OperationReply reply =
-                OperationReply.of(operations.exchange(method, target.toString(), !WITHOUT_KEY.contains(operation)));
+        OperationReply reply = OperationReply.of(operations
+                .exchange(method, target.toString(), !WITHOUT_KEY.contains(operation))
+                .ofOwnRoute());
         JsonNode thrown = reply.json().get("RemoteException");
         if (thrown != null) {
             throw new RefusedException(

@@ -398,27 +398,59 @@ class ClientRetryTest {
         }
     }
 
+    @Test
+    void aProxyWithoutARoute_makesNoFileAbsent() {
+        List<Consumer<BlockingMetroonClient>> calls = List.of(
+                client -> client.exists("/"),
+                client -> client.contentSummary("/"),
+                client -> client.webHdfs().call("GET", "GETFILESTATUS", "/", Map.of()),
+                client -> client.watch(MetroonPath.ROOT, 3).next());
+        for (Consumer<BlockingMetroonClient> call : calls) {
+            try (LoopbackCluster one = LoopbackCluster.start(1);
+                    MetroonClient client = client(one.endpoints()).build()) {
+                one.node(1).refuse(1, 404, "");
+
+                assertThatThrownBy(() -> call.accept(client.blocking()))
+                        .isInstanceOfSatisfying(
+                                RefusedException.class,
+                                refused -> assertThat(refused.code()).isEqualTo("HTTP404"));
+            }
+        }
+    }
+
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aProxyWithoutARoute_makesNoFileAbsent(boolean ofWebHdfs) {
+    @ValueSource(ints = {404, 302, 307})
+    void aProxyThatHasLostItsRoute_isAnOutage(int status) {
         try (LoopbackCluster one = LoopbackCluster.start(1);
                 MetroonClient client = client(one.endpoints()).build()) {
-            one.node(1).refuse(1, 404, "");
+            client.blocking().createDirectory("/d");
 
-            assertThatThrownBy(
-                            ofWebHdfs
-                                    ? () -> client.blocking().contentSummary("/")
-                                    : () -> client.blocking().exists("/"))
-                    .isInstanceOfSatisfying(
-                            RefusedException.class,
-                            refused -> assertThat(refused.code()).isEqualTo("HTTP404"));
+            one.node(1).fail(Fault.DROP_AFTER);
+            one.node(1).refuse(2, status, "");
+            client.blocking().createFile("/d/f");
+            assertThat(one.effects()).isEqualTo(2);
+
+            one.node(1).refuse(1_000, status, "");
+            assertThatThrownBy(() ->
+                            client.within(Duration.ofSeconds(2)).blocking().exists("/d"))
+                    .isInstanceOf(UnavailableException.class)
+                    .hasMessageContaining("HTTP status " + status);
         }
     }
 
     /** These routes give most refusals the status 403, and mark none as replayed. */
     @ParameterizedTest
-    @CsvSource({"403, EACCES, false", "413, E2BIG, false", "401, EAUTH, true", "507, ENOSPC, true"})
-    void aRefusedRetryOfWebHdfsOrWebDav_isFinal_exceptForALoginOrALowDisk(int status, String code, boolean unknown) {
+    @CsvSource({
+        "403, EACCES, false",
+        "413, E2BIG, false",
+        "404, ENOENT, false",
+        "401, EAUTH, true",
+        "507, ENOSPC, true",
+        "404, '', true",
+        "302, '', true"
+    })
+    void aRefusedRetryOfWebHdfsOrWebDav_isFinal_exceptForALoginALowDiskOrAProxy(
+            int status, String code, boolean unknown) {
         List<Consumer<BlockingMetroonClient>> calls = List.of(
                 client -> client.webHdfs().call("PUT", "MKDIRS", "/d", Map.of()), client -> client.copy("/a", "/b"));
         for (Consumer<BlockingMetroonClient> call : calls) {

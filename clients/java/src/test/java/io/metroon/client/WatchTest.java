@@ -89,6 +89,17 @@ class WatchTest {
     }
 
     @Test
+    void aProxyThatHasLostItsRoute_endsNoWatch() {
+        cluster.stream(event("progress", 5), "404", event("progress", 7));
+
+        try (Watcher changes = client.blocking().watch(MetroonPath.of("/d"), 3)) {
+            assertThat(List.of(changes.next(), changes.next()))
+                    .extracting(WatchEvent::revision)
+                    .containsExactly(5L, 7L);
+        }
+    }
+
+    @Test
     void aWatchThatCanNotBegin_isToldAsBroken() {
         cluster.node(1).fail(Fault.UNAVAILABLE);
         cluster.node(2).fail(Fault.UNAVAILABLE);

@@ -40,15 +40,15 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
             try {
                 return commit(operations, unknown == null ? null : unknown.key());
             } catch (OutcomeUnknownException failure) {
+                // Once the key has expired too, a repetition would be executed anew.
+                if (failure.getCause() instanceof RefusedException gone && gone.is(ErrorCode.EKEYEXPIRED)) {
+                    throw failure;
+                }
                 unknown = failure;
                 pause(failure);
             } catch (UnavailableException failure) {
                 pause(failure);
             } catch (RefusedException refused) {
-                if (isOfProxy(refused)) {
-                    pause(refused);
-                    continue;
-                }
                 if (unknown != null
                         && (refused.is(ErrorCode.EKEYEXPIRED)
                                 || refused.is(ErrorCode.EKEYREUSED)
@@ -68,11 +68,6 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                 pause(refused);
             }
         }
-    }
-
-    /** It has no route to the nodes, or asks for a login of its own. */
-    private static boolean isOfProxy(RefusedException refused) {
-        return refused.code().equals("HTTP404") || refused.code().startsWith("HTTP3");
     }
 
     private long commit(List<Operation> operations, @Nullable String key) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpServer;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.Operation;
+import io.metroon.client.OutcomeUnknownException;
 import io.metroon.client.RefusedException;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -16,13 +17,15 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("full")
 class BatchSenderTest {
     private static final String REPLAYED = "replayed ";
     private static final String PROXY = "404 page not found";
     private static final Map<String, Integer> STATUS =
-            Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410, PROXY, 404);
+            Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410, "EKEYEXPIRED", 410, PROXY, 404);
 
     @Test
     void aBatchThatMayBeStored_keepsItsKeyWhileTheDiskIsLow() throws IOException {
@@ -53,16 +56,33 @@ class BatchSenderTest {
         assertThat(keys.get(4)).isNotEqualTo(keys.get(0));
     }
 
-    /** Sends a batch to a node that answers with these errors, the last of which is final. */
+    /** A day later the key would be free, and the batch would be executed again. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 2})
+    void aBatchWhoseAnswerIsGone_isNotSentAgain(int operations) throws IOException {
+        List<String> keys =
+                keysOfAttempts(operations, OutcomeUnknownException.class, "EKEYEXPIRED", "EKEYEXPIRED", "EFENCED");
+
+        assertThat(keys).hasSize(1);
+    }
+
     private static List<String> keysOfAttempts(String... errors) throws IOException {
+        return keysOfAttempts(2, RefusedException.class, errors);
+    }
+
+    /** Sends a batch to a node that answers with these errors, until it ends with this exception. */
+    private static List<String> keysOfAttempts(int operations, Class<?> end, String... errors) throws IOException {
         List<String> keys = new CopyOnWriteArrayList<>();
         HttpServer node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        node.createContext("/v1/transactions", exchange -> {
+        node.createContext("/v1", exchange -> {
             try (exchange) {
                 String error = errors[keys.size()];
                 if (error.startsWith(REPLAYED)) {
                     error = error.substring(REPLAYED.length());
                     exchange.getResponseHeaders().add("Idempotency-Replayed", "true");
+                }
+                if (!error.equals(PROXY)) {
+                    exchange.getResponseHeaders().add("Metroon-Revision", "5");
                 }
                 keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
                 byte[] body = (error.equals(PROXY) ? error : "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error))
@@ -78,8 +98,13 @@ class BatchSenderTest {
                 .discovery(false)
                 .build()) {
             List<Operation> batch = List.of(new Operation.Delete("/a"), new Operation.Delete("/b"));
-            assertThatThrownBy(() -> new BatchSender(client, delay -> {}).applyAsLong(batch))
-                    .isInstanceOf(RefusedException.class);
+            BatchSender sender = new BatchSender(client, delay -> {
+                if (delay instanceof RefusedException refused) {
+                    assertThat(refused.code()).isIn("ENOSPC", "EDQUOT", "EKEYEXPIRED");
+                }
+            });
+            assertThatThrownBy(() -> sender.applyAsLong(batch.subList(0, operations)))
+                    .isInstanceOf(end);
         } finally {
             node.stop(0);
         }

@@ -207,7 +207,10 @@ public final class LoopbackNode {
 
     private void problem(HttpExchange exchange, int status, String code) throws IOException {
         if (code.isEmpty()) {
-            sendBytes(exchange, status, "a page of a proxy".getBytes(StandardCharsets.UTF_8));
+            byte[] page = "a page of a proxy".getBytes(StandardCharsets.UTF_8);
+            exchange.sendResponseHeaders(status, page.length);
+            exchange.getResponseBody().write(page);
+            exchange.close();
         } else {
             send(exchange, status, LoopbackCluster.document(new Problem(status, code, "/")), false);
         }
@@ -237,8 +240,8 @@ public final class LoopbackNode {
 
     private void stream(HttpExchange exchange) throws IOException {
         String body = cluster.nextStream().orElse("");
-        if (body.startsWith("403")) {
-            problem(exchange, 403, "EACCES");
+        if (body.equals("403") || body.equals("404")) {
+            problem(exchange, Integer.parseInt(body), body.equals("403") ? "EACCES" : "");
             return;
         }
         exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
