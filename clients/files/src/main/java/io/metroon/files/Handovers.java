@@ -59,6 +59,7 @@ record Handovers(OpenFiles files, Calls calls) {
     void abandon(Handover handover) {
         for (int waited = 0; ; waited++) {
             synchronized (calls.monitor) {
+                files.leases.closeUnanswered(0);
                 if (files.leases.closeDownTo(handover.opens().size()) || waited == CLOSE_MILLIS) {
                     files.leases.abandon();
                     return;

@@ -324,6 +324,17 @@ final class LeaseKeeper {
         return lease;
     }
 
+    /** Lets the handles be closed once more whose opens were given up at least so long ago. */
+    void closeUnanswered(long ageNanos) {
+        Held lease = current;
+        while (lease != null
+                && !lease.unanswered.isEmpty()
+                && nanoClock.getAsLong() - lease.unanswered.element().nanos >= ageNanos) {
+            lease.handles++;
+            closeSoon(lease.unanswered.remove().handle);
+        }
+    }
+
     /** Sends the closes that wait, and returns whether the cluster has at most so many handles. */
     boolean closeDownTo(int handles) {
         Held lease = current;
@@ -353,10 +364,7 @@ final class LeaseKeeper {
             return;
         }
         long now = nanoClock.getAsLong();
-        while (!lease.unanswered.isEmpty() && now - lease.unanswered.element().nanos >= LATE_OPEN_NANOS) {
-            lease.handles++;
-            closeSoon(lease.unanswered.remove().handle);
-        }
+        closeUnanswered(LATE_OPEN_NANOS);
         int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS && !pausesReleases() ? lease.unclosed.size() : 0;
         for (; due > 0; due -= CLOSES_MAX) {
             sendCloses(lease, List.of());

@@ -338,10 +338,11 @@ class OpenFilesTest {
         await().until(() -> direct.leases().list().get(0).handles() == 0);
     }
 
-    @Test
-    void anUnansweredOpen_thatLandsAfterItsClose_isClosedAgain() {
-        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)));
-                OpenFile keepsTheLease = impatient.open(B, CREATE)) {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnansweredOpen_thatLandsAfterItsClose_isClosedAgain(boolean handsOver) {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)))) {
+            OpenFile keepsTheLease = impatient.open(B, CREATE);
             relay.holdChanges();
             assertThatThrownBy(() -> impatient.open(A, CREATE)).isInstanceOf(OutcomeUnknownException.class);
             relay.passLaterRequests();
@@ -353,13 +354,17 @@ class OpenFilesTest {
             relay.release();
             eventually(() -> direct.leases().list().get(0).handles() == 2);
 
-            nanos.addAndGet(LeaseKeeper.LATE_OPEN_NANOS);
-            eventually(() -> {
+            if (handsOver) {
+                assertThat(files.resume(impatient.suspend(Map.of(7L, keepsTheLease))))
+                        .containsOnlyKeys(7L);
+            } else {
+                nanos.addAndGet(LeaseKeeper.LATE_OPEN_NANOS);
+                impatient.tick();
                 nanos.addAndGet(OpenFiles.BUFFERED_NANOS);
                 impatient.tick();
-                return direct.leases().list().get(0).handles() == 1;
-            });
-            assertThat(keepsTheLease.handle()).isPresent();
+            }
+
+            eventually(() -> direct.leases().list().get(0).handles() == 1);
         }
     }
 

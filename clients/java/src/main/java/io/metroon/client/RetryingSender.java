@@ -83,6 +83,11 @@ final class RetryingSender {
         return revisionSeen.get();
     }
 
+    /** Only nodes tell a revision. */
+    boolean hasReachedANode() {
+        return revisionSeen() > 0;
+    }
+
     /** Whether requests can be in protobuf: a node has replied in it, and none refused it lately. */
     boolean knowsProtobuf() {
         return protobufSeen && nanoClock.getAsLong() - protobufFromNanos >= 0;
@@ -302,7 +307,7 @@ final class RetryingSender {
 
         /** Before the first answer of a node, a wrong endpoint is more likely. And a proxy may pass on nothing but {@code /v1}. */
         private boolean hasLostRoute(HttpReply reply) {
-            return reply.isOfProxy() && call.marksReplayedRefusals() && revisionSeen() > 0;
+            return reply.isOfProxy() && call.marksReplayedRefusals() && hasReachedANode();
         }
 
         /** Not if the time may end before the answer, which would leave the outcome unknown. */

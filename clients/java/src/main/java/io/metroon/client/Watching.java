@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ final class Watching {
      * @param attemptTimeout how long one node may take to answer
      * @param timeout how long all nodes together may take to answer for the first time, or refuse a certificate
      * @param inFlight whether the client is closed
+     * @param hasReachedANode whether any other call has had an answer
      */
     record Connection(
             Transport transport,
@@ -54,7 +56,8 @@ final class Watching {
             Map<String, String> headers,
             Duration attemptTimeout,
             Duration timeout,
-            InFlightCalls inFlight) {}
+            InFlightCalls inFlight,
+            BooleanSupplier hasReachedANode) {}
 
     /** Watches a path after a revision, once it is started. Runs {@code broken} whenever a stream has ended. */
     Watching(Connection connection, MetroonPath path, long after, EventDelivery delivery, Runnable broken) {
@@ -136,7 +139,7 @@ final class Watching {
                 && reply.status() >= 300
                 && !reply.nothingHappened()
                 && !reply.unknown()
-                && !(everConnected && reply.isOfProxy())) {
+                && !hasLostRoute(reply)) {
             end(OperationReply.of(reply.ofOwnRoute()).refusal());
             return;
         }
@@ -164,6 +167,11 @@ final class Watching {
             Duration pause = PAUSE_MIN.multipliedBy(1L << Math.min(failures - nodes, DOUBLINGS_MAX));
             connection.transport().schedule(pause, this::next);
         }
+    }
+
+    private boolean hasLostRoute(HttpReply reply) {
+        return reply.isOfProxy()
+                && (everConnected || connection.hasReachedANode().getAsBoolean());
     }
 
     /** Whether this node and most others have failed for a certificate, for longer than a renewal takes. One node's trouble may pass. */

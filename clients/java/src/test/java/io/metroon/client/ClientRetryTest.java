@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.net.ServerSocket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -416,6 +417,18 @@ class ClientRetryTest {
                                 refused -> assertThat(refused.code()).isEqualTo("HTTP404"));
             }
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"RemoteException\":{\"exception\":\"FileNotFoundException\"}}",
+                "<D:error xmlns:D=\"DAV:\"><code xmlns=\"https://metroon.io/webdav\">ENOENT</code></D:error>"
+            })
+    void a404OfWebHdfsOrWebDav_isOfANode(String body) {
+        HttpReply reply = new HttpReply(404, -1, "", -1, false, false, body.getBytes(StandardCharsets.UTF_8));
+
+        assertThat(reply.isOfProxy()).isFalse();
     }
 
     @ParameterizedTest

@@ -90,7 +90,8 @@ class WatchTest {
 
     @Test
     void aProxyThatHasLostItsRoute_endsNoWatch() {
-        cluster.stream(event("progress", 5), "404", event("progress", 7));
+        client.blocking().createDirectory("/d");
+        cluster.stream("404", event("progress", 5), "404", event("progress", 7));
 
         try (Watcher changes = client.blocking().watch(MetroonPath.of("/d"), 3)) {
             assertThat(List.of(changes.next(), changes.next()))
