@@ -33,6 +33,7 @@ final class Endpoints {
     private List<URI> discovered = List.of();
     private @Nullable URI leader;
     private int turn;
+    private volatile boolean reachedANode;
 
     /** Until when an endpoint is not tried, and the number of failures in a row before the last one. */
     private record Rest(long untilNanos, int failures) {}
@@ -129,6 +130,16 @@ final class Endpoints {
         if (routing == Routing.LEADER) {
             turn = Math.max(0, known.indexOf(endpoint));
         }
+    }
+
+    /** Records a reply or an event with a revision, which no proxy makes up. */
+    void reachedANode() {
+        reachedANode = true;
+    }
+
+    /** Whether the endpoints have ever led to a node, and so are no typo. */
+    boolean hasReachedANode() {
+        return reachedANode;
     }
 
     /** Records a failure. The endpoint rests for 50 ms, doubled with each failure in a row up to 1 s. */

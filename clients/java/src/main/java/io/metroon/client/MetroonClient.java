@@ -647,8 +647,8 @@ public final class MetroonClient implements AutoCloseable {
             Requests calls = new Requests(sender, new IdempotencyKeys(System::nanoTime), headers);
             InFlightCalls inFlight = new InFlightCalls();
             ClientOperations.Batchers batchers = ClientOperations.Batchers.of(calls, transport, batchedRequestsMax);
-            Watching.Connection watching = new Watching.Connection(
-                    transport, targets, learning, headers, forOneAttempt(), timeout, inFlight, sender::hasReachedANode);
+            Watching.Connection watching =
+                    new Watching.Connection(transport, targets, learning, headers, forOneAttempt(), timeout, inFlight);
             ClientOperations operations =
                     new ClientOperations(sender, calls, batchers, timeout, inFlight, executor, readMode, watching);
             Runnable closing = () -> {

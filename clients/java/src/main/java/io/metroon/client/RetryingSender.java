@@ -83,11 +83,6 @@ final class RetryingSender {
         return revisionSeen.get();
     }
 
-    /** Only nodes tell a revision. */
-    boolean hasReachedANode() {
-        return revisionSeen() > 0;
-    }
-
     /** Whether requests can be in protobuf: a node has replied in it, and none refused it lately. */
     boolean knowsProtobuf() {
         return protobufSeen && nanoClock.getAsLong() - protobufFromNanos >= 0;
@@ -274,6 +269,9 @@ final class RetryingSender {
         private void answered(java.net.URI endpoint, HttpReply reply) {
             mismatches.answered();
             revisionSeen.accumulateAndGet(reply.revision(), Math::max);
+            if (reply.revision() > 0) {
+                endpoints.reachedANode();
+            }
             protobufSeen |= reply.protobuf();
             // Outside sessions a node says this only of a key that it has executed, perhaps for another process.
             maybeHappened |= reply.isKeyExpired() && !IdempotencyKeys.isNumbered(call.key());
@@ -307,7 +305,7 @@ final class RetryingSender {
 
         /** Before the first answer of a node, a wrong endpoint is more likely. And a proxy may pass on nothing but {@code /v1}. */
         private boolean hasLostRoute(HttpReply reply) {
-            return reply.isOfProxy() && call.marksReplayedRefusals() && hasReachedANode();
+            return reply.isOfProxy() && call.marksReplayedRefusals() && endpoints.hasReachedANode();
         }
 
         /** Not if the time may end before the answer, which would leave the outcome unknown. */

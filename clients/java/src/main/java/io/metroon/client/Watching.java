@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,7 +46,6 @@ final class Watching {
      * @param attemptTimeout how long one node may take to answer
      * @param timeout how long all nodes together may take to answer for the first time, or refuse a certificate
      * @param inFlight whether the client is closed
-     * @param hasReachedANode whether any other call has had an answer
      */
     record Connection(
             Transport transport,
@@ -56,8 +54,7 @@ final class Watching {
             Map<String, String> headers,
             Duration attemptTimeout,
             Duration timeout,
-            InFlightCalls inFlight,
-            BooleanSupplier hasReachedANode) {}
+            InFlightCalls inFlight) {}
 
     /** Watches a path after a revision, once it is started. Runs {@code broken} whenever a stream has ended. */
     Watching(Connection connection, MetroonPath path, long after, EventDelivery delivery, Runnable broken) {
@@ -121,6 +118,7 @@ final class Watching {
                 if (!events.isEmpty()) {
                     begun = true;
                     everConnected = true;
+                    connection.endpoints().reachedANode();
                     told = events.get(events.size() - 1).revision();
                 }
                 return delivery.add(events);
@@ -170,8 +168,7 @@ final class Watching {
     }
 
     private boolean hasLostRoute(HttpReply reply) {
-        return reply.isOfProxy()
-                && (everConnected || connection.hasReachedANode().getAsBoolean());
+        return reply.isOfProxy() && connection.endpoints().hasReachedANode();
     }
 
     /** Whether this node and most others have failed for a certificate, for longer than a renewal takes. One node's trouble may pass. */

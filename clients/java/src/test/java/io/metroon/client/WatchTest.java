@@ -90,13 +90,31 @@ class WatchTest {
 
     @Test
     void aProxyThatHasLostItsRoute_endsNoWatch() {
-        client.blocking().createDirectory("/d");
-        cluster.stream("404", event("progress", 5), "404", event("progress", 7));
+        cluster.stream(event("progress", 5), "404", event("progress", 7));
 
         try (Watcher changes = client.blocking().watch(MetroonPath.of("/d"), 3)) {
             assertThat(List.of(changes.next(), changes.next()))
                     .extracting(WatchEvent::revision)
                     .containsExactly(5L, 7L);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aNewWatch_waitsForALostRoute_ifTheClientHasReachedANode(boolean byAWatch) {
+        if (byAWatch) {
+            cluster.stream(event("progress", 4), "403");
+            try (Watcher earlier = client.blocking().watch(MetroonPath.of("/e"), 3)) {
+                assertThat(earlier.next().revision()).isEqualTo(4);
+                assertThatExceptionOfType(RefusedException.class).isThrownBy(earlier::hasNext);
+            }
+        } else {
+            client.blocking().createDirectory("/d");
+        }
+        cluster.stream("404", event("progress", 5));
+
+        try (Watcher changes = client.blocking().watch(MetroonPath.of("/d"), 3)) {
+            assertThat(changes.next().revision()).isEqualTo(5);
         }
     }
 
