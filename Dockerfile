@@ -1,11 +1,10 @@
 # Builds Metroon from these sources. The second stage is deploy/container/Dockerfile.
-# On Java 17, as the tests: on a newer one, the libraries ask for further jars.
-FROM docker.io/library/maven:3.9-eclipse-temurin-17 AS build
+FROM docker.io/library/maven:3.10-eclipse-temurin-25 AS build
 
 COPY . /src
 RUN mvn -B -ntp -f /src/pom.xml -Pquick -Darchive.phase=none -pl deploy/distribution -am package
 
-FROM docker.io/library/eclipse-temurin:21-jre-noble
+FROM docker.io/library/eclipse-temurin:25-jre-noble
 
 COPY --from=build /src/deploy/distribution/target/metroon /usr/share/metroon
 RUN ln -s /usr/share/metroon/bin/metroon /usr/bin/metroon \

@@ -55,7 +55,10 @@
     <revision>0.3.0-SNAPSHOT</revision>
     <!-- Where the sources are published; deploy/release sets it. -->
     <repository.url>https://metroon.example</repository.url>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
+    <maven.compiler.testRelease>25</maven.compiler.testRelease>
+    <!-- For the libraries that run in the JVM of another program: Hadoop before 3.4.3 and Spark 3.5 don't start on Java 25. -->
+    <library.release>17</library.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <!-- Counting what tests reach takes a search of states seven times as long: -Pcoverage counts. -->
     <jacoco.skip>true</jacoco.skip>
@@ -86,28 +89,28 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <vertx.version>5.2.3</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <mapdb.version>3.1.0</mapdb.version>
     <jspecify.version>1.0.1</jspecify.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.1</archunit.version>
-    <errorprone.version>2.42.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <jackson.version>2.23.1</jackson.version>
     <snakeyaml.version>2.7</snakeyaml.version>
     <picocli.version>4.7.7</picocli.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <awaitility.version>4.4.0</awaitility.version>
-    <awssdk.version>2.57.8</awssdk.version>
-    <s3proxy.version>3.1.0</s3proxy.version>
-    <progressbar.version>0.10.1</progressbar.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <awaitility.version>4.4.1</awaitility.version>
+    <awssdk.version>2.61.10</awssdk.version>
+    <s3proxy.version>4.4.0</s3proxy.version>
+    <progressbar.version>0.10.2</progressbar.version>
     <jagged.version>1.0.0</jagged.version>
-    <jna.version>5.17.0</jna.version>
-    <commons-statistics.version>1.1</commons-statistics.version>
+    <jna.version>5.19.1</jna.version>
+    <commons-statistics.version>1.2</commons-statistics.version>
     <commons-text.version>1.15.0</commons-text.version>
     <uplot.version>1.6.30</uplot.version>
   </properties>
@@ -142,6 +145,23 @@
         <version>${vertx.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.version}</version>
+        <exclusions>
+          <!-- Vert.x uses Jackson 3 only where Jackson 2 is missing. -->
+          <exclusion>
+            <groupId>tools.jackson.core</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${errorprone.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.protobuf</groupId>
@@ -186,33 +206,33 @@
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
-        <version>1.15.0</version>
+        <version>1.17.1</version>
       </dependency>
       <!-- MapDB asks for ranges of these; pinned, so that builds are the same tomorrow. -->
       <dependency>
         <groupId>org.jetbrains.kotlin</groupId>
         <artifactId>kotlin-stdlib</artifactId>
-        <version>1.9.25</version>
+        <version>2.5.0</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.collections</groupId>
         <artifactId>eclipse-collections</artifactId>
-        <version>10.4.0</version>
+        <version>13.0.0</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.collections</groupId>
         <artifactId>eclipse-collections-api</artifactId>
-        <version>10.4.0</version>
+        <version>13.0.0</version>
       </dependency>
       <dependency>
         <groupId>org.eclipse.collections</groupId>
         <artifactId>eclipse-collections-forkjoin</artifactId>
-        <version>10.4.0</version>
+        <version>13.0.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>32.1.2-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>org.jspecify</groupId>
@@ -275,7 +295,7 @@
         <exclusions>
           <!-- Back ends for other clouds, which the tests don't use. -->
           <exclusion>
-            <groupId>com.amazonaws</groupId>
+            <groupId>com.github.openstack4j.core</groupId>
             <artifactId>*</artifactId>
           </exclusion>
           <exclusion>
@@ -291,8 +311,12 @@
             <artifactId>sts</artifactId>
           </exclusion>
           <exclusion>
-            <groupId>commons-logging</groupId>
-            <artifactId>commons-logging</artifactId>
+            <groupId>com.github.openstack4j.core.connectors</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+          <exclusion>
+            <groupId>org.apache.sshd</groupId>
+            <artifactId>*</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
@@ -484,7 +508,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -514,7 +538,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
-          <version>3.4.0</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -549,7 +573,8 @@
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-serial,-options,-classfile</arg>
+              <!-- The code that protoc generates falls through. Error Prone checks that for ours. -->
+              <arg>-Xlint:all,-processing,-serial,-options,-classfile,-fallthrough</arg>
               <arg>-Werror</arg>
               <!-- Concatenation through invokedynamic links each expression at run time, which delays every start. -->
               <arg>-XDstringConcat=inline</arg>
@@ -560,7 +585,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm} ${test.start} ${test.locale} -XX:ActiveProcessorCount=${test.processors}</argLine>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
@@ -589,7 +614,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <argLine>@{argLine} ${test.jvm}</argLine>
             <forkedProcessTimeoutInSeconds>${test.jvm.seconds}</forkedProcessTimeoutInSeconds>
@@ -611,9 +636,9 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.2</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protobuf.version}</protocVersion>
+            <protoc>${protobuf.version}</protoc>
           </configuration>
           <executions>
             <execution>
@@ -653,7 +678,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <goals>
@@ -662,10 +687,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <requireUpperBoundDeps/>
                 <dependencyConvergence/>
@@ -686,7 +711,7 @@
       <plugin>
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
-        <version>3.11.0</version>
+        <version>3.12.0</version>
         <configuration>
           <java>
             <palantirJavaFormat>
@@ -713,7 +738,7 @@
       <plugin>
         <groupId>org.jacoco</groupId>
         <artifactId>jacoco-maven-plugin</artifactId>
-        <version>0.8.14</version>
+        <version>0.8.16</version>
         <executions>
           <execution>
             <goals>
@@ -732,7 +757,7 @@
       <plugin>
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
-        <version>1.8.0</version>
+        <version>1.10.2</version>
         <configuration>
           <updatePomFile>true</updatePomFile>
           <flattenMode>resolveCiFriendliesOnly</flattenMode>
@@ -931,7 +956,7 @@
           <plugin>
             <groupId>org.cyclonedx</groupId>
             <artifactId>cyclonedx-maven-plugin</artifactId>
-            <version>2.9.1</version>
+            <version>2.9.3</version>
             <configuration>
               <outputFormat>json</outputFormat>
               <includeProvidedScope>false</includeProvidedScope>

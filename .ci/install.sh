@@ -1,11 +1,10 @@
 # shellcheck shell=bash
 # Installs the programs that the tests with the tag "full" need. Source it at the top of the checkout.
 
+# Java 17 is for the older programs that load the libraries, and for the packages of earlier releases.
 packages=(shellcheck chromium python3 litmus rclone cadaver davfs2 fuse3 gvfs gvfs-backends libglib2.0-bin dbus dbus-bin
     gpg gpg-agent git rsync acl attr make gcc libc6-dev libc-l10n iproute2
-    curl openssl default-jre-headless systemd prometheus nginx postgresql fio restic tzdata python3-pandas age python3-cryptography)
-# A Node.js from another source includes npm, and Debian's npm package would conflict with it.
-command -v npm >/dev/null || packages+=(nodejs npm)
+    curl openssl openjdk-17-jre-headless systemd prometheus nginx postgresql fio restic tzdata python3-pandas age python3-cryptography)
 # The engines need cgroup v1. Debian's Docker would replace one from another source.
 if [ -d /sys/fs/cgroup/memory ]; then
     packages+=(containernetworking-plugins iptables conntrack dnsmasq-base mmdebstrap debian-archive-keyring jq)
@@ -37,6 +36,17 @@ install_validators() {
         micromamba "$action" -q -y -p "$prefix" -c conda-forge kubernetes-helm=4.2.0 docker-compose=5.5.1 ruff=0.16.9 mypy=2.3.0 \
             seaweedfs=4.18 awscli=2.34.24 opentofu=1.11.5 pyarrow=24.0.0 boto3=1.43.107 actionlint=1.7.12 || return
     fi
+    PATH=$prefix/bin:$PATH
+}
+
+install_node() {
+    local prefix=$PWD/target/node version
+    version=$(node -p 'parseInt(process.versions.node)' 2>/dev/null)
+    [ "${version:-0}" -lt 26 ] || return 0
+    [ -x "$prefix/bin/npm" ] || micromamba create -q -y -p "$prefix" -c conda-forge nodejs=26 || {
+        echo "Node.js 26 or newer is needed, or micromamba to install it"
+        return 1
+    }
     PATH=$prefix/bin:$PATH
 }
 

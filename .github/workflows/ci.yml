@@ -35,13 +35,20 @@ jobs:
       - name: Install the build tools
         run: |
           apt-get update
-          apt-get install -y --no-install-recommends ca-certificates git maven openjdk-17-jdk-headless procps python3
+          apt-get install -y --no-install-recommends ca-certificates git maven procps python3
+          mvn -B -q dependency:copy -Dartifact=org.apache.maven:apache-maven:3.10.3:tar.gz:bin -DoutputDirectory=/opt
+          tar -xzf /opt/apache-maven-3.10.3-bin.tar.gz -C /opt
+          echo /opt/apache-maven-3.10.3/bin >>"$GITHUB_PATH"
           git config --system --add safe.directory "$GITHUB_WORKSPACE"
       - uses: actions/checkout@v5
         with:
           # The tests of upgrades build the released commits.
           fetch-depth: 0
           persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: 25
       - uses: mamba-org/setup-micromamba@v2
         with:
           init-shell: none

@@ -10,6 +10,7 @@
   <artifactId>metroon-files</artifactId>
   <name>metroon-files</name>
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>

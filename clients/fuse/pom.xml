@@ -25,7 +25,6 @@
     <dependency>
       <groupId>com.google.errorprone</groupId>
       <artifactId>error_prone_annotations</artifactId>
-      <version>${errorprone.version}</version>
       <scope>provided</scope>
     </dependency>
     <dependency>

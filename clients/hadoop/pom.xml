@@ -10,6 +10,7 @@
   <artifactId>metroon-hadoop</artifactId>
   <name>metroon-hadoop</name>
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>

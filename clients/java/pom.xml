@@ -10,6 +10,7 @@
   <artifactId>metroon-client</artifactId>
   <name>metroon-client</name>
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <!-- The tests wait for sockets, disks and timers more than they compute. -->
     <test.mode>concurrent</test.mode>
     <relocated>false</relocated>
@@ -54,6 +55,30 @@
   </dependencies>
   <build>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-enforcer-plugin</artifactId>
+        <executions>
+          <execution>
+            <!-- The published jars contain the client's libraries. -->
+            <id>bytecode</id>
+            <goals>
+              <goal>enforce</goal>
+            </goals>
+            <phase>prepare-package</phase>
+            <configuration>
+              <rules>
+                <enforceBytecodeVersion>
+                  <maxJdkVersion>${library.release}</maxJdkVersion>
+                  <ignoredScopes>
+                    <ignoredScope>test</ignoredScope>
+                  </ignoredScopes>
+                </enforceBytecodeVersion>
+              </rules>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Client and server share no class, and only the file can tell protoc the package. -->
         <groupId>org.apache.maven.plugins</groupId>

@@ -10,6 +10,7 @@
   <artifactId>metroon-nio</artifactId>
   <name>metroon-nio</name>
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <test.fast.processors>8</test.fast.processors>
   </properties>
   <dependencies>
@@ -25,7 +26,7 @@
     <dependency>
       <groupId>org.apache.lucene</groupId>
       <artifactId>lucene-core</artifactId>
-      <version>9.12.1</version>
+      <version>10.6.1</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -1,5 +1,5 @@
 # Makes the image from an unpacked distribution as context. The Dockerfile at the top of the sources builds one first.
-FROM docker.io/library/eclipse-temurin:21-jre-noble
+FROM docker.io/library/eclipse-temurin:25-jre-noble
 
 COPY . /usr/share/metroon
 RUN ln -s /usr/share/metroon/bin/metroon /usr/bin/metroon \

@@ -75,7 +75,7 @@
         <dependency>
           <groupId>ch.qos.reload4j</groupId>
           <artifactId>reload4j</artifactId>
-          <version>1.2.26</version>
+          <version>1.2.27</version>
           <scope>provided</scope>
         </dependency>
         <!-- For etcd. Guava is there already, in a version that is new enough for what it uses. -->
@@ -109,7 +109,7 @@
           <plugin>
             <groupId>org.codehaus.mojo</groupId>
             <artifactId>build-helper-maven-plugin</artifactId>
-            <version>3.6.1</version>
+            <version>3.9.1</version>
             <executions>
               <execution>
                 <id>peers</id>

@@ -109,6 +109,7 @@
           </includes>
           <systemPropertyVariables>
             <metroon.distribution>${distribution.directory}</metroon.distribution>
+            <maven.home>${maven.home}</maven.home>
             <metroon.checkout>${project.basedir}/../..</metroon.checkout>
             <metroon.reports>${project.build.directory}</metroon.reports>
             <!-- The longest classes have @Order(1), so that none of them runs alone at the end. -->
@@ -165,12 +166,12 @@
                     <artifactItem>
                       <groupId>org.apache.hadoop</groupId>
                       <artifactId>hadoop-client-api</artifactId>
-                      <version>3.3.6</version>
+                      <version>3.4.3</version>
                     </artifactItem>
                     <artifactItem>
                       <groupId>org.apache.hadoop</groupId>
                       <artifactId>hadoop-client-runtime</artifactId>
-                      <version>3.3.6</version>
+                      <version>3.4.3</version>
                     </artifactItem>
                     <artifactItem>
                       <groupId>commons-logging</groupId>

@@ -10,6 +10,7 @@
   <artifactId>metroon-hadoop-programs</artifactId>
   <!-- Some 300 MB of libraries, so only the profile "full" builds it. -->
   <properties>
+    <maven.compiler.release>${library.release}</maven.compiler.release>
     <spark.version>3.5.10</spark.version>
     <spark.scala>2.12</spark.scala>
     <spark.jackson.version>2.15.2</spark.jackson.version>
@@ -64,10 +65,10 @@
               <!-- Without the rules about dependencies: Spark's own don't converge. -->
               <rules combine.self="override">
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <banDuplicatePomDependencyVersions/>
                 <requirePluginVersions/>

@@ -10,6 +10,8 @@
   <artifactId>metroon-hadoop-tests</artifactId>
   <!-- Hadoop's tree of dependencies: nothing depends on this module, and it only on the shaded plugin. -->
   <properties>
+    <!-- The oldest Hadoop runs some of these classes. -->
+    <maven.compiler.testRelease>${library.release}</maven.compiler.testRelease>
     <hadoop.version>3.5.0</hadoop.version>
     <!-- The shaded client of 3.5.0 can't speak webhdfs: it lacks classes that its JSON reader asks for. -->
     <hadoop.shaded.version>3.4.3</hadoop.shaded.version>
@@ -152,7 +154,7 @@
     <dependency>
       <groupId>org.apache.hudi</groupId>
       <artifactId>hudi-hadoop-common</artifactId>
-      <version>1.0.2</version>
+      <version>1.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -164,7 +166,7 @@
     <dependency>
       <groupId>org.apache.hudi</groupId>
       <artifactId>hudi-common</artifactId>
-      <version>1.0.2</version>
+      <version>1.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -176,7 +178,7 @@
     <dependency>
       <groupId>org.apache.hudi</groupId>
       <artifactId>hudi-io</artifactId>
-      <version>1.0.2</version>
+      <version>1.2.1</version>
       <scope>test</scope>
       <exclusions>
         <exclusion>
@@ -228,10 +230,10 @@
               <!-- Without the rules about dependencies: Hadoop's own don't converge, and it uses commons-logging. -->
               <rules combine.self="override">
                 <requireMavenVersion>
-                  <version>[3.8.7,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
                 <banDuplicatePomDependencyVersions/>
                 <requirePluginVersions/>

@@ -1,6 +1,6 @@
 #!/bin/bash
 # SERVERS (3) booted Debian 12 servers, files-N.example.org, under systemd-nspawn in boxes. DIR/share is /share on each.
-#   debian.sh up DIR | down DIR | boot DIR N | on DIR N COMMAND...        TOOLS  of prepare.sh
+#   debian.sh up DIR | down DIR | boot DIR N | on DIR N COMMAND...        TOOLS  of prepare.sh     JDK  their Java
 # shellcheck disable=SC2016 # expanded in the box
 set -eu
 here=$(dirname "$(realpath "$0")") dir=$(realpath -m "$2"); box=$here/box.sh root=$TOOLS/bookworm
@@ -19,6 +19,7 @@ up)
 boot)
     one=$dir/files-$3
     "$box" stop "$one"; "$box" start "$one"; "$box" link "$one" "$dir/hub" "$3"
+    "$box" in "$one" "$here/../hosts/add-java.sh" "$one/root" "$JDK"
     LOG=console "$box" spawn "$one" env LD_LIBRARY_PATH="$(echo "$root"/usr/lib/*/systemd)" "$root/usr/bin/systemd-nspawn" -b -D "$one/root" \
         -M "files-$3" --register=no --keep-unit --resolv-conf=off --link-journal=no --console=read-only --capability CAP_NET_ADMIN --bind /dev/fuse --bind "$dir/share:/share"
     for _ in $(seq 120); do "$0" on "$dir" "$3" systemctl is-system-running 2>&1 | grep -E '^(running|degraded)' && exit; sleep 1; done; exit 1 ;;

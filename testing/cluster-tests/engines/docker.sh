@@ -11,4 +11,4 @@ mkdir -p "$dir/home/.docker/cli-plugins"; ln -sf "$TOOLS/conda/bin/docker-compos
 docker() { "$box" in "$dir" /usr/bin/docker "$@"; }
 for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep .5; done
 base=$(awk '/^FROM/ {print $2}' "$SOURCE/deploy/container/Dockerfile")
-docker image inspect "$base" >/dev/null 2>&1 || docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/base.tar" "$base"
+docker image inspect "$base" >/dev/null 2>&1 || docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/jre-25.tar" "$base"

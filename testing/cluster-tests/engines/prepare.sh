@@ -16,8 +16,8 @@ for part in "${@:2}"; do
     kubernetes) [ -x conda/bin/kubelet ] || micromamba create -qy -p "$PWD/conda" -c conda-forge kubernetes-{server,node,client}=1.34 \
         kubernetes-helm=4.2.0 etcd 'docker-compose<3' ;;
     grpcurl) [ -x grpcurl/bin/grpcurl ] || micromamba create -qy -p "$PWD/grpcurl" -c conda-forge grpcurl ;;
-    base) [ -s base.tar ] || debian base.tar trixie essential openjdk-21-jre-headless,curl ;;
-    maven) [ -s maven.tar ] || debian maven.tar bookworm essential openjdk-17-jdk-headless,maven ;;
+    base) [ -s jre-25.tar ] || debian jre-25.tar trixie essential openjdk-25-jre-headless,curl ;;
+    maven) [ -s jdk-25.tar ] || debian jdk-25.tar trixie essential openjdk-25-jdk-headless ;;
     bookworm) [ -d bookworm ] || debian bookworm bookworm apt systemd-sysv,systemd-container,dbus,default-jre-headless,adduser,curl,procps,iproute2 ;;
     esac
 done

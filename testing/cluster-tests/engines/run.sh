@@ -1,6 +1,7 @@
 #!/bin/bash
 # run.sh docker|kubernetes|debian DIR SCENE...: starts an engine in DIR, plays scenes of ../recipes on it, and stops it.
 #   TOOLS  for prepare.sh     DISTRIBUTION  unpacked, under test     OLD  optionally a release, as a built checkout
+#   JDK  for the Debian servers     MAVEN  its home, for the scene from_sources
 #   KEEP   if set, the engine runs on for the next call. It ends by itself after two hours
 set -eu
 here=$(dirname "$(realpath "$0")") engine=$1 dir=$(realpath -m "$2")
@@ -33,7 +34,7 @@ case $engine in
 docker)
     place=docker
     "$here/prepare.sh" "$TOOLS" base kubernetes
-    [[ " $* " != *" from_sources "* ]] || "$here/prepare.sh" "$TOOLS" maven
+    [[ " $* " != *" from_sources "* ]] || { "$here/prepare.sh" "$TOOLS" maven; mkdir -p "$dir"; cp -RLT "$MAVEN" "$dir/maven"; }
     [ -s "$dir/docker/pid" ] || "$here/docker.sh" "$dir/docker" ;;
 kubernetes)
     place=hub

@@ -26,9 +26,11 @@ from_distribution() { page Containers 2; }
 
 from_sources() {
     "$engines/box.sh" spawn "$PLACE" python3 -m http.server -b $BUCKET_HOST -d "$MAVEN_REPOSITORY" 8000
-    docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/maven.tar" localhost/maven
-    docker build -q -t "$(awk '/ AS build/ {print $2}' "$SOURCE/Dockerfile")" - <<END
-FROM localhost/maven
+    docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/jdk-25.tar" localhost/jdk
+    docker build -q -t "$(awk '/ AS build/ {print $2}' "$SOURCE/Dockerfile")" -f - "$DIR/maven" <<END
+FROM localhost/jdk
+COPY . /opt/maven
+ENV PATH=/opt/maven/bin:/usr/bin
 RUN mkdir /root/.m2 && echo '<settings><mirrors><mirror><id>local-copy</id><mirrorOf>*</mirrorOf><url>http://$BUCKET_HOST:8000</url>\
 </mirror></mirrors></settings>' >/root/.m2/settings.xml
 END

@@ -55,10 +55,6 @@ final class NodeProcess {
         if (hasHugePages()) {
             command.add("-XX:+UseTransparentHugePages");
         }
-        if (Runtime.version().feature() < 20) {
-            // Otherwise a thread of the collector wakes three times a second. Later JVMs don't know the option.
-            command.add("-XX:G1ConcRefinementServiceIntervalMillis=5000");
-        }
         // The class data archive made by deploy/metroon halves the start time. Another JVM ignores it.
         // At the address that it was made for, none of its pointers have to be changed.
         home("node.jsa")
@@ -68,9 +64,7 @@ final class NodeProcess {
                         "-XX:+UnlockDiagnosticVMOptions",
                         "-XX:ArchiveRelocationMode=0")));
         command.add(HEAP);
-        if (Runtime.version().feature() >= 24) {
-            command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-        }
+        command.addAll(List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
         command.add("-Dmetroon.node.log=" + directory.nodeLog());
         command.add("-XX:ErrorFile=" + directory.root().resolve("hs_err.log"));
         words(environment.getOrDefault("METROON_JAVA_OPTS", "")).forEach(command::add);

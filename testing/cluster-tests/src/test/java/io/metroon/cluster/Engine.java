@@ -31,6 +31,8 @@ final class Engine {
             throws IOException, InterruptedException {
         Map<String, String> environment = new HashMap<>(variables);
         environment.put("TOOLS", TOOLS);
+        environment.put("JDK", System.getProperty("java.home"));
+        environment.put("MAVEN", System.getProperty("maven.home"));
         environment.put("DISTRIBUTION", Launcher.home().toAbsolutePath().toString());
         environment.put(
                 "MAVEN_REPOSITORY",

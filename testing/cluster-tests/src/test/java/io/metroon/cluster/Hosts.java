@@ -42,7 +42,8 @@ final class Hosts implements AutoCloseable {
                             "--mount-proc",
                             Program.script("hosts/boot.sh"),
                             shells.work().toString(),
-                            name)
+                            name,
+                            System.getProperty("java.home"))
                     .redirectErrorStream(true)
                     .start();
             assertThat(process.inputReader(StandardCharsets.UTF_8).readLine()).isEqualTo("booted");

@@ -121,7 +121,7 @@ class LauncherTest {
 
     @Test
     void withoutJava_saysWhatToInstall() throws Exception {
-        refused(Map.of(), "metroon: Java was not found: install a JDK, 17 to 25, or set JAVA_HOME.");
+        refused(Map.of(), "metroon: Java was not found: install a JDK, 25 or newer, or set JAVA_HOME.");
     }
 
     @Test
@@ -136,11 +136,36 @@ class LauncherTest {
         Path old = javaHome("1.8.0_402", true);
         refused(
                 Map.of("JAVA_HOME", old.toString()),
-                "metroon: Java 17 or newer is needed; " + old.resolve("bin/java") + " is version 8.");
-        Path eleven = javaHome("11.0.22", true);
+                "metroon: Java 25 or newer is needed; " + old.resolve("bin/java") + " is version 8.");
+        Path last = javaHome("24.0.2", true);
         refused(
-                Map.of("JAVA_HOME", eleven.toString()),
-                "metroon: Java 17 or newer is needed; " + eleven.resolve("bin/java") + " is version 11.");
+                Map.of("JAVA_HOME", last.toString()),
+                "metroon: Java 25 or newer is needed; " + last.resolve("bin/java") + " is version 24.");
+    }
+
+    @Test
+    void withAnOldJavaOnThePath_takesOneOfTheSystem_unlessJavaHomeIsSet() throws Exception {
+        Path launcher =
+                Files.createDirectories(temporary.resolve("installed/bin")).resolve("metroon");
+        script(launcher, Files.readString(CHECKOUT.resolve("deploy/metroon")).replace("/usr/lib/jvm", "" + temporary));
+        Files.createDirectory(temporary.resolve("installed/lib"));
+        Path old = javaHome("17.0.15", false);
+        Files.createSymbolicLink(bin.resolve("java"), old.resolve("bin/java"));
+        Path env = Path.of("/usr/bin/env");
+        String path = "PATH=" + bin + ":/usr/bin:/bin";
+        String tooOld = "Java 25 or newer is needed; " + old.resolve("bin/java") + " is version 17.";
+
+        assertThat(Launcher.run(env, List.of("JAVA_HOME=", path, "" + launcher)).err())
+                .contains(tooOld);
+
+        // What a removed package leaves.
+        Files.delete(javaHome("25.0.1", false).resolve("bin/java"));
+        script(javaHome("25.0.3", false).resolve("bin/java"), "echo started");
+        assertThat(Launcher.run(env, List.of("JAVA_HOME=", path, "" + launcher)).out())
+                .contains("started");
+        assertThat(Launcher.run(env, List.of("JAVA_HOME=" + old, path, "" + launcher))
+                        .err())
+                .contains(tooOld);
     }
 
     /** As those of asdf, jenv and mise. */
@@ -190,41 +215,42 @@ class LauncherTest {
         Files.createSymbolicLink(bin.resolve("java"), shim);
         refused(
                 Map.of(),
-                "metroon: " + bin.resolve("java") + " doesn't start a JDK: install one, 17 to 25, or set JAVA_HOME.");
+                "metroon: " + bin.resolve("java")
+                        + " doesn't start a JDK: install one, 25 or newer, or set JAVA_HOME.");
     }
 
     @Test
     void aJdkOnThePath_isNotStartedToFindItsHome() throws Exception {
-        Path java = javaHome("17.0.15", true).resolve("bin/java");
+        Path java = javaHome("25.0.3", true).resolve("bin/java");
         Path started = temporary.resolve("started");
         script(java, "touch '" + started + "'");
         Files.createSymbolicLink(bin.resolve("java"), java);
-        refused(Map.of(), "metroon: Building from a checkout needs Maven 3.8.7 or newer; mvn was not found.");
+        refused(Map.of(), "metroon: Building from a checkout needs Maven 3.10 or newer; mvn was not found.");
         assertThat(started).doesNotExist();
     }
 
     @Test
     void withARuntimeOnly_saysThatABuildNeedsAJdk() throws Exception {
-        Path runtime = javaHome("17.0.15", false);
+        Path runtime = javaHome("25.0.3", false);
         refused(
                 Map.of("JAVA_HOME", runtime.toString()),
-                "metroon: Building from a checkout needs a JDK, 17 to 25; " + runtime + " is only a runtime.");
+                "metroon: Building from a checkout needs a JDK, 25 or newer; " + runtime + " is only a runtime.");
     }
 
     @Test
     void withoutMaven_saysWhatIsNeeded() throws Exception {
         refused(
-                Map.of("JAVA_HOME", javaHome("17.0.15", true).toString()),
-                "metroon: Building from a checkout needs Maven 3.8.7 or newer; mvn was not found.");
+                Map.of("JAVA_HOME", javaHome("25.0.3", true).toString()),
+                "metroon: Building from a checkout needs Maven 3.10 or newer; mvn was not found.");
     }
 
     @Test
     void withAnOldMaven_namesItsVersion() throws Exception {
-        script(bin.resolve("mvn"), "echo 'Apache Maven 3.6.3 (cecedd343002696d0abb50b32b541b8a6ba2883f)'");
+        script(bin.resolve("mvn"), "echo 'Apache Maven 3.9.16'");
         refused(
-                Map.of("JAVA_HOME", javaHome("17.0.15", true).toString()),
-                "metroon: Building from a checkout needs Maven 3.8.7 or newer; " + bin.resolve("mvn")
-                        + " is version 3.6.3.");
+                Map.of("JAVA_HOME", javaHome("25.0.3", true).toString()),
+                "metroon: Building from a checkout needs Maven 3.10 or newer; " + bin.resolve("mvn")
+                        + " is version 3.9.16.");
     }
 
     @Test
@@ -233,7 +259,7 @@ class LauncherTest {
                 Files.createDirectories(temporary.resolve("installed/bin")).resolve("metroon");
         Files.copy(CHECKOUT.resolve("deploy/metroon"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
         Files.createDirectory(temporary.resolve("installed/lib"));
-        Path java = javaHome("17.0.15", false);
+        Path java = javaHome("25.0.3", false);
         script(java.resolve("bin/java"), "printf '%s\\n' \"$@\"");
         ProcessBuilder builder = new ProcessBuilder(launcher.toString(), "version");
         builder.environment().put("JAVA_HOME", java.toString());
@@ -261,17 +287,17 @@ class LauncherTest {
         Files.copy(CHECKOUT.resolve("deploy/metroon"), launcher, StandardCopyOption.COPY_ATTRIBUTES);
         List<String> command = List.of(
                 "PATH=" + bin + ":/usr/bin:/bin",
-                "JAVA_HOME=" + javaHome("17.0.15", true),
+                "JAVA_HOME=" + javaHome("25.0.3", true),
                 "METROON_BUILD_DIR=" + temporary.resolve("builds"),
                 launcher.toString());
         Path env = Path.of("/usr/bin/env");
         script(bin.resolve("mvn"), """
                 [ "$2" = --version ] || mkdir -p "${4%/*}/deploy/distribution/target/metroon/lib"
-                echo Apache Maven 3.9.9""");
+                echo Apache Maven 3.10.0""");
         assertThat(Launcher.run(env, command).err()).contains("Built in");
 
         // From here on, a build ends at once.
-        script(bin.resolve("mvn"), "echo Apache Maven 3.6.3");
+        script(bin.resolve("mvn"), "echo Apache Maven 3.9.16");
         FileTime later = FileTime.from(Instant.now().plus(Duration.ofDays(1)));
         for (String file : others) {
             Files.setLastModifiedTime(checkout.resolve(file), later);

@@ -131,8 +131,7 @@ class PluginTest {
                         Cluster.plugin().toString())
                 .replace("127.0.0.1:8420", cluster.addresses().get(0));
         Files.writeString(new File(temporary, "core-site.xml").toPath(), "<configuration/>");
-        String hadoop = "hadoop() { shift; '" + System.getProperty("java.home")
-                + "/bin/java' -XX:TieredStopAtLevel=1 -cp \".:"
+        String hadoop = "hadoop() { shift; '" + Program.java17() + "' -XX:TieredStopAtLevel=1 -cp \".:"
                 + Program.oldestHadoop().get(0) + ":$HADOOP_CLASSPATH\" org.apache.hadoop.fs.FsShell \"$@\"; }\n";
 
         Program.Result result = Program.run(new ProcessBuilder("bash", "-ec", hadoop + commands).directory(temporary));
@@ -152,7 +151,7 @@ class PluginTest {
                         .getLocation()
                         .toURI())
                 .getPath());
-        Process writer = Program.java(classPath, LogWriter.class.getName(), List.of(log.toString()))
+        Process writer = Program.onJava17(Program.java(classPath, LogWriter.class.getName(), List.of(log.toString())))
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();
         int flushed = 0;

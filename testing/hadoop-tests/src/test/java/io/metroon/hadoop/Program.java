@@ -1,5 +1,7 @@
 package io.metroon.hadoop;
 
+import static org.junit.jupiter.api.Assumptions.abort;
+
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -9,10 +11,12 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /** Runs programs as processes of their own. */
 final class Program {
     private static final long MINUTES_MAX = 10;
+    private static final Path JVMS = Path.of("/usr/lib/jvm");
 
     private Program() {}
 
@@ -42,6 +46,24 @@ final class Program {
         command.addAll(1, List.of(jvmOptions));
         command.addAll(arguments);
         return new ProcessBuilder(command);
+    }
+
+    /** The {@code java} for Hadoop 3.3 and Spark 3, which don't start on Java 25. Skips the test without it. */
+    static String java17() throws IOException {
+        try (Stream<Path> homes = Files.isDirectory(JVMS) ? Files.list(JVMS) : Stream.empty()) {
+            return homes.filter(home -> home.toString().contains("-17-"))
+                    .map(home -> home.resolve("bin/java"))
+                    .filter(Files::isExecutable)
+                    .findFirst()
+                    .orElseGet(() -> abort("needs the package openjdk-17-jre-headless"))
+                    .toString();
+        }
+    }
+
+    /** Makes a command of {@link #java} run on {@link #java17}. */
+    static ProcessBuilder onJava17(ProcessBuilder command) throws IOException {
+        command.command().set(0, java17());
+        return command;
     }
 
     /** Runs a command. */

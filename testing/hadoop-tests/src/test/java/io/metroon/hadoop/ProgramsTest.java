@@ -64,6 +64,9 @@ class ProgramsTest {
                 List.of(arguments),
                 "--add-opens=java.base/sun.nio.ch=ALL-UNNAMED",
                 "--add-opens=java.base/java.nio=ALL-UNNAMED");
+        if (classPath.get(1).contains("spark-core_2.12-3.")) {
+            Program.onJava17(command);
+        }
         command.environment().put("SPARK_LOCAL_IP", "127.0.0.1");
         Program.Result result = cluster.killingTheLeaderAfter(60, () -> Program.run(command.directory(directory)));
         assertThat(result.exit()).as(result.output()).isZero();

@@ -1,5 +1,8 @@
 package io.metroon.content.s3;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -7,13 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
-import org.gaul.s3proxy.AuthenticationType;
 import org.gaul.s3proxy.S3Proxy;
-import org.jclouds.ContextBuilder;
-import org.jclouds.blobstore.BlobStore;
-import org.jclouds.blobstore.BlobStoreContext;
-import org.jclouds.blobstore.TransientApiMetadata;
-import org.jclouds.blobstore.domain.Blob;
+import org.gaul.s3proxy.auth.AuthenticationType;
+import org.gaul.s3proxy.blobstore.BlobStore;
+import org.gaul.s3proxy.nio2blob.TransientNio2BlobStore;
+import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
+import software.amazon.awssdk.services.s3.model.PutObjectRequest;
 
 /** An S3Proxy on loopback with one access key. Its buckets are in memory and survive a restart. */
 public final class LoopbackS3 {
@@ -21,21 +23,20 @@ public final class LoopbackS3 {
     static final String SECRET = "loopback-secret-key";
     private static final String KEY = "LOOPBACKKEY";
 
-    private final BlobStoreContext context;
+    private final BlobStore buckets;
     private final Path credentials;
     private S3Proxy server;
 
-    private LoopbackS3(BlobStoreContext context, Path credentials, S3Proxy server) {
-        this.context = context;
+    private LoopbackS3(BlobStore buckets, Path credentials, S3Proxy server) {
+        this.buckets = buckets;
         this.credentials = credentials;
         this.server = server;
     }
 
     public static LoopbackS3 start(Path directory) throws Exception {
-        BlobStoreContext context =
-                ContextBuilder.newBuilder(new TransientApiMetadata()).build(BlobStoreContext.class);
-        context.getBlobStore().createContainerInLocation(null, BUCKET);
-        LoopbackS3 started = new LoopbackS3(context, credentials(directory, SECRET), server(context.getBlobStore(), 0));
+        BlobStore buckets = new TransientNio2BlobStore();
+        buckets.createContainer(BUCKET);
+        LoopbackS3 started = new LoopbackS3(buckets, credentials(directory, SECRET), server(buckets, 0));
         started.server.start();
         return started;
     }
@@ -72,35 +73,33 @@ public final class LoopbackS3 {
                 + credentials;
     }
 
-    private BlobStore buckets() {
-        return context.getBlobStore();
-    }
-
     void write(String key, byte[] bytes) {
-        Blob blob = buckets()
-                .blobBuilder(key)
-                .payload(bytes)
-                .contentLength(bytes.length)
+        PutObjectRequest request = PutObjectRequest.builder()
+                .bucket(BUCKET)
+                .key(key)
+                .contentLength((long) bytes.length)
                 .build();
-        buckets().putBlob(BUCKET, blob);
+        buckets.putBlob(request, new ByteArrayInputStream(bytes));
     }
 
     byte[] read(String key) throws IOException {
-        try (InputStream bytes = buckets().getBlob(BUCKET, key).getPayload().openStream()) {
+        try (InputStream bytes = buckets.getBlob(BUCKET, key)) {
             return bytes.readAllBytes();
         }
     }
 
     void delete(String key) {
-        buckets().removeBlob(BUCKET, key);
+        buckets.removeBlob(BUCKET, key);
     }
 
     boolean has(String key) {
-        return buckets().blobExists(BUCKET, key);
+        return buckets.blobExists(BUCKET, key);
     }
 
     long objects() {
-        return buckets().countBlobs(BUCKET);
+        ListObjectsV2Response page = buckets.list(BUCKET);
+        assertThat(page.isTruncated()).as("more objects than a page has").isFalse();
+        return page.contents().size();
     }
 
     public void stop() throws Exception {
@@ -109,7 +108,7 @@ public final class LoopbackS3 {
 
     /** Starts the server again at a port. */
     public void restart(int port) throws Exception {
-        server = server(buckets(), port);
+        server = server(buckets, port);
         server.start();
     }
 
@@ -120,6 +119,6 @@ public final class LoopbackS3 {
     /** Stops the server and deletes its buckets. */
     public void close() throws Exception {
         server.stop();
-        context.close();
+        buckets.close();
     }
 }
