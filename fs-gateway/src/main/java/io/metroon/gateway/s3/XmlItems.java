@@ -1,7 +1,7 @@
 package io.metroon.gateway.s3;
 
+import io.metroon.gateway.http.XmlParsers;
 import io.vertx.core.buffer.Buffer;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
@@ -34,9 +33,6 @@ record XmlItems(Map<String, String> fields, List<Map<String, String>> items) {
     }
 
     static XmlItems parse(Buffer body, String root, String item, int itemsMax) {
-        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        factory.setProperty("jdk.xml.elementAttributeLimit", FIELDS_MAX);
         try {
             String text = StandardCharsets.UTF_8
                     .newDecoder()
@@ -45,11 +41,7 @@ record XmlItems(Map<String, String> fields, List<Map<String, String>> items) {
             if (text.contains("<!DOCTYPE")) {
                 throw new XMLStreamException("document types are not supported");
             }
-            return read(
-                    factory.createXMLStreamReader(new StringReader(text.replaceFirst("^\ufeff", ""))),
-                    root,
-                    item,
-                    itemsMax);
+            return read(XmlParsers.streaming(FIELDS_MAX).open(text.replaceFirst("^\ufeff", "")), root, item, itemsMax);
         } catch (XMLStreamException | CharacterCodingException e) {
             throw S3Error.MALFORMED_XML.because("the body is no " + root + " in UTF-8: "
                     + String.valueOf(e.getMessage()).replace('\n', ' '));

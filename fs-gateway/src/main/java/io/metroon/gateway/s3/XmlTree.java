@@ -1,38 +1,31 @@
 package io.metroon.gateway.s3;
 
+import io.metroon.gateway.http.XmlParsers;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
-import javax.xml.parsers.DocumentBuilder;
-import javax.xml.parsers.DocumentBuilderFactory;
-import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
 import org.w3c.dom.Node;
 import org.xml.sax.SAXException;
-import org.xml.sax.helpers.DefaultHandler;
 
 /** An element of a small, nested document: an ACL, tags or lifecycle rules. */
 record XmlTree(Element element) {
+    private static final int DEPTH_MAX = 8;
+
     static XmlTree parse(byte[] document, String root) {
         try {
-            DocumentBuilderFactory factory = DocumentBuilderFactory.newDefaultNSInstance();
-            factory.setFeature("http://apache.org/xml/features/disallow-doctype-decl", true);
-            factory.setAttribute("jdk.xml.maxElementDepth", "8");
-            DocumentBuilder parser = factory.newDocumentBuilder();
-            parser.setErrorHandler(new DefaultHandler());
-            XmlTree tree =
-                    new XmlTree(parser.parse(new ByteArrayInputStream(document)).getDocumentElement());
+            XmlTree tree = new XmlTree(XmlParsers.ofTree(DEPTH_MAX)
+                    .parse(new ByteArrayInputStream(document))
+                    .getDocumentElement());
             if (!tree.name().equals(root)) {
                 throw new SAXException("its root is " + tree.name());
             }
             return tree;
         } catch (SAXException | IOException e) {
             throw S3Error.MALFORMED_XML.because("the body is no " + root + ": " + e.getMessage());
-        } catch (ParserConfigurationException e) {
-            throw new IllegalStateException("the JDK's parser has these features", e);
         }
     }
 

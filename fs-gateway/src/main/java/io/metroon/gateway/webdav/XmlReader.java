@@ -1,19 +1,18 @@
 package io.metroon.gateway.webdav;
 
 import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.XmlParsers;
 import io.metroon.gateway.webdav.XmlElement.Attribute;
 import io.metroon.gateway.webdav.XmlElement.Child;
 import io.metroon.gateway.webdav.XmlElement.Node;
 import io.metroon.gateway.webdav.XmlElement.Text;
 import io.vertx.core.buffer.Buffer;
-import java.io.StringReader;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import javax.xml.stream.XMLInputFactory;
 import javax.xml.stream.XMLStreamConstants;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
@@ -31,7 +30,7 @@ final class XmlReader {
     static final int ELEMENTS_MAX = 4_000;
     static final int ATTRIBUTES_MAX = 64;
 
-    private static final XMLInputFactory FACTORY = factory();
+    private static final XmlParsers PARSERS = XmlParsers.streaming(XmlParsers.ATTRIBUTES_MAX);
 
     private final XMLStreamReader in;
     private int elements;
@@ -40,24 +39,10 @@ final class XmlReader {
         this.in = in;
     }
 
-    private static XMLInputFactory factory() {
-        XMLInputFactory factory = XMLInputFactory.newDefaultFactory();
-        factory.setProperty(XMLInputFactory.SUPPORT_DTD, false);
-        factory.setProperty(XMLInputFactory.IS_SUPPORTING_EXTERNAL_ENTITIES, false);
-        factory.setProperty(XMLInputFactory.IS_REPLACING_ENTITY_REFERENCES, true);
-        factory.setProperty(XMLInputFactory.IS_NAMESPACE_AWARE, true);
-        factory.setProperty(XMLInputFactory.IS_COALESCING, true);
-        factory.setXMLResolver((publicId, systemId, base, namespace) -> {
-            throw new XMLStreamException("external entities are not resolved");
-        });
-        return factory;
-    }
-
     /** Parses a document and returns its root. Refuses malformed documents and those beyond the limits. */
     static XmlElement read(Buffer body) {
         try {
-            XMLStreamReader in = FACTORY.createXMLStreamReader(new StringReader(text(body)));
-            return new XmlReader(in).document();
+            return new XmlReader(PARSERS.open(text(body))).document();
         } catch (CharacterCodingException e) {
             throw HttpErrors.invalid("the body must be UTF-8 or UTF-16");
         } catch (XMLStreamException e) {

@@ -290,6 +290,20 @@ class S3Test {
     }
 
     @Test
+    void aThousandKeysFullOfEscapes_areDeleted() {
+        String escapes = "&amp;&quot;".repeat(100);
+        s3.send("PUT /bucket/" + "%26%22".repeat(100) + 999, "text").ok();
+        StringBuilder xml = new StringBuilder("<Delete><Quiet>true</Quiet>");
+        for (int i = 0; i < 1_000; i++) {
+            xml.append("<Object><Key>").append(escapes).append(i).append("</Key></Object>");
+        }
+
+        assertThat(s3.send("POST /bucket?delete", xml + "</Delete>").all("Code"))
+                .isEmpty();
+        assertThat(s3.ask("GET /bucket").all("Key")).isEmpty();
+    }
+
+    @Test
     void whatIsUnknown_isIgnored_unlessItMayBeASubresource() {
         s3.send(
                         "PUT /bucket/a%20b.CSS?hint=1",

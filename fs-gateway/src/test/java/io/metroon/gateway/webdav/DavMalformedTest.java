@@ -84,6 +84,8 @@ final class DavMalformedTest {
         cases.add(new Case("over a megabyte", "PROPFIND", " ".repeat((1 << 20) + 1), List.of(), 413));
         cases.add(new Case(
                 "1,000 attributes", "PROPFIND", open + "<a " + attributes(1_000) + "/>" + close, List.of(), 413));
+        body(cases, "more attributes than are parsed", "PROPFIND", open + "<a " + attributes(10_001) + "/>" + close);
+        body(cases, "100,000 levels", "PROPFIND", open + "<a>".repeat(100_000) + "</a>".repeat(100_000) + close);
         for (String wrong : new String[] {
             "", "()", "(", "(<a>", "<a>", "<a> b", "(Not)", "([\"x\")", "(a)", "(<a>) <b> (<c>)", "(<>)", "x"
         }) {
