@@ -44,7 +44,35 @@ public final class XmlParsers {
     }
 
     public XMLStreamReader open(String document) throws XMLStreamException {
+        requireShortTags(document);
         return factory.createXMLStreamReader(new StringReader(document));
+    }
+
+    /**
+     * The JDK's limit of attributes leaves out declarations of namespaces here, and the time for these grows with their square. No tag has a
+     * {@code <} in it, not even in quotes, so each begins at one.
+     */
+    private static void requireShortTags(String document) throws XMLStreamException {
+        boolean inTag = false;
+        char quote = 0;
+        int attributes = 0;
+        for (int i = 0; i < document.length(); i++) {
+            char next = document.charAt(i);
+            if (next == '<') {
+                inTag = !document.startsWith("<!", i) && !document.startsWith("<?", i);
+                quote = 0;
+                attributes = 0;
+            } else if (quote != 0) {
+                quote = next == quote ? 0 : quote;
+            } else if (next == '>') {
+                inTag = false;
+            } else if (inTag && (next == '"' || next == '\'')) {
+                quote = next;
+            } else if (inTag && next == '=' && ++attributes > ATTRIBUTES_MAX) {
+                throw new XMLStreamException(
+                        "an element has more than " + ATTRIBUTES_MAX + " attributes and namespaces");
+            }
+        }
     }
 
     /** A parser of one small document into a tree, which is walked by recursion. */

@@ -7,6 +7,8 @@ import java.io.IOException;
 import java.io.StringReader;
 import java.util.List;
 import java.util.Properties;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import javax.xml.stream.XMLStreamException;
 import javax.xml.stream.XMLStreamReader;
 import org.junit.jupiter.api.AfterEach;
@@ -65,6 +67,19 @@ class XmlParsersTest {
 
         assertThat(streamed(document)).isEqualTo("&\"A");
         assertThat(asTree(document)).isEqualTo("&\"A");
+    }
+
+    @Test
+    void namespacesOfAnElement_areBounded_butNotTextThatLooksLikeThem() throws XMLStreamException {
+        String most = IntStream.range(0, XmlParsers.ATTRIBUTES_MAX)
+                .mapToObj(i -> " xmlns:n" + i + "='=>\"'")
+                .collect(Collectors.joining());
+        String text = "=".repeat(XmlParsers.ATTRIBUTES_MAX + 1);
+
+        assertThat(streamed("<a" + most + ">" + text + "<!--" + text + "--><![CDATA[" + text + "]]></a>"))
+                .isEqualTo(text + text);
+        assertThatThrownBy(() -> streamed("<a><!-- <b ' --><b" + most + " xmlns='u'/></a>"))
+                .hasMessageContaining("attributes and namespaces");
     }
 
     @Test
