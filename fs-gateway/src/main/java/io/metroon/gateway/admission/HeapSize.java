@@ -4,7 +4,6 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.SlicedBody;
 import io.metroon.namespace.Command;
-import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -156,93 +155,75 @@ public final class HeapSize {
 
     /** A reply. */
     public static long of(Reply reply) {
-        if (reply instanceof Reply.Stated stated) {
-            return of(stated.stat()) + of(stated.stat().path());
-        } else if (reply instanceof Reply.EncodedPage page) {
-            return page.entries().length;
-        } else if (reply instanceof Reply.Listed page) {
-            return sum(page.entries(), HeapSize::of);
-        } else if (reply instanceof Reply.Content content) {
-            return of(content.stat()) + of(content.stat().path()) + content.bytes().length;
-        } else if (reply instanceof Reply.Chunked chunked) {
-            return toBeRead(chunked.stat());
-        } else if (reply instanceof Reply.Range range) {
-            return toBeRead(range.stat()) + of(range.extent());
-        } else if (reply instanceof Reply.Found page) {
-            return sum(page.entries(), entry -> of(entry) + of(entry.path())) + sum(page.denied(), HeapSize::of);
-        } else if (reply instanceof Reply.ObjectPage page) {
-            return sum(page.entries(), ObjectEntry::heapBytes);
-        } else if (reply instanceof Reply.Standings page) {
-            return sum(
-                    page.standings(),
-                    one -> 2L * RECORD_BYTES
-                            + (one.subject() instanceof Quota.Owner owner
-                                    ? of(owner.name())
-                                    : of(((Quota.Directory) one.subject()).path())));
-        } else if (reply instanceof Reply.Leases page) {
-            return sum(page.leases(), lease -> RECORD_BYTES + of(lease.user()) + of(lease.label()));
-        } else if (reply instanceof Refusal refusal) {
-            return RECORD_BYTES + of(refusal.detail()) + of(refusal.path());
-        } else if (reply instanceof Reply.Locked locked) {
-            return of(locked.stat()) + of(locked.lock());
-        } else if (reply instanceof Reply.Locks locks) {
-            return sum(locks.covering(), HeapSize::of) + sum(locks.below(), HeapSize::of);
-        } else if (reply instanceof Reply.VersionPage page) {
-            return sum(
-                            page.versions(),
-                            one -> 2L * RECORD_BYTES
-                                    + of(one.stat())
-                                    + of(one.stat().path())
-                                    + of(one.info().user()))
-                    + length(page.cursor());
-        } else if (reply instanceof Reply.VersionStatus status) {
-            return 2L * RECORD_BYTES + of(status.directory());
-        } else if (reply instanceof Reply.Stepped stepped) {
-            return RECORD_BYTES + length(stepped.step().cursor());
-        } else if (reply instanceof Reply.Trash trash) {
-            return sum(trash.items(), item -> STAT_BYTES + of(item.user()) + of(item.path()));
-        } else if (reply instanceof Reply.Differences page) {
-            return sum(page.differences(), one -> RECORD_BYTES + of(one.from()) + of(one.to()));
-        } else if (reply instanceof Reply.Snapshots all) {
-            return sum(all.snapshots(), one -> RECORD_BYTES + one.name().length() + of(one.user()))
-                    + sum(
-                            all.schedules(),
-                            one -> (long) RECORD_BYTES + one.name().length());
-        } else if (reply instanceof Reply.Accounts accounts) {
-            return sum(
-                            accounts.users(),
-                            user -> RECORD_BYTES
-                                    + of(user.name())
-                                    + sum(user.groups(), HeapSize::of)
-                                    + sum(user.actsFor(), HeapSize::of))
-                    + sum(
-                            accounts.tokens(),
-                            token -> STAT_BYTES
-                                    + of(token.user())
-                                    + of(token.jobUser())
-                                    + of(token.label())
-                                    + of(token.scope().path()));
-        } else if (reply instanceof Reply.Extent extent) {
-            return sum(extent.pieces(), piece -> PIECE_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0L));
-        } else if (reply instanceof Reply.Results results) {
-            return sum(results.items(), result -> of(result.reply()));
-        } else if (reply instanceof Reply.Changes page) {
-            return sum(
-                    page.revisions(),
-                    revision -> RECORD_BYTES
-                            + sum(
-                                    revision.changes(),
-                                    change -> of(change.stat()) + of(change.from()) + of(change.to())));
-        }
-        Kinds.requireAmong(
-                reply,
-                Reply.Done.class,
-                Reply.Counted.class,
-                Reply.Conflict.class,
-                Reply.Delegated.class,
-                Reply.Staged.class,
-                Reply.SnapshotCost.class);
-        return RECORD_BYTES;
+        return switch (reply) {
+            case Reply.Stated stated -> of(stated.stat()) + of(stated.stat().path());
+            case Reply.EncodedPage page -> page.entries().length;
+            case Reply.Listed page -> sum(page.entries(), HeapSize::of);
+            case Reply.Content content -> of(content.stat()) + of(content.stat().path()) + content.bytes().length;
+            case Reply.Chunked chunked -> toBeRead(chunked.stat());
+            case Reply.Range range -> toBeRead(range.stat()) + of(range.extent());
+            case Reply.Found page ->
+                sum(page.entries(), entry -> of(entry) + of(entry.path())) + sum(page.denied(), HeapSize::of);
+            case Reply.ObjectPage page -> sum(page.entries(), ObjectEntry::heapBytes);
+            case Reply.Standings page ->
+                sum(
+                        page.standings(),
+                        one -> 2L * RECORD_BYTES
+                                + (one.subject() instanceof Quota.Owner owner
+                                        ? of(owner.name())
+                                        : of(((Quota.Directory) one.subject()).path())));
+            case Reply.Leases page -> sum(page.leases(), lease -> RECORD_BYTES + of(lease.user()) + of(lease.label()));
+            case Refusal refusal -> RECORD_BYTES + of(refusal.detail()) + of(refusal.path());
+            case Reply.Locked locked -> of(locked.stat()) + of(locked.lock());
+            case Reply.Locks locks -> sum(locks.covering(), HeapSize::of) + sum(locks.below(), HeapSize::of);
+            case Reply.VersionPage page ->
+                sum(
+                                page.versions(),
+                                one -> 2L * RECORD_BYTES
+                                        + of(one.stat())
+                                        + of(one.stat().path())
+                                        + of(one.info().user()))
+                        + length(page.cursor());
+            case Reply.VersionStatus status -> 2L * RECORD_BYTES + of(status.directory());
+            case Reply.Stepped stepped -> RECORD_BYTES + length(stepped.step().cursor());
+            case Reply.Trash trash -> sum(trash.items(), item -> STAT_BYTES + of(item.user()) + of(item.path()));
+            case Reply.Differences page -> sum(page.differences(), one -> RECORD_BYTES + of(one.from()) + of(one.to()));
+            case Reply.Snapshots all ->
+                sum(all.snapshots(), one -> RECORD_BYTES + one.name().length() + of(one.user()))
+                        + sum(
+                                all.schedules(),
+                                one -> (long) RECORD_BYTES + one.name().length());
+            case Reply.Accounts accounts ->
+                sum(
+                                accounts.users(),
+                                user -> RECORD_BYTES
+                                        + of(user.name())
+                                        + sum(user.groups(), HeapSize::of)
+                                        + sum(user.actsFor(), HeapSize::of))
+                        + sum(
+                                accounts.tokens(),
+                                token -> STAT_BYTES
+                                        + of(token.user())
+                                        + of(token.jobUser())
+                                        + of(token.label())
+                                        + of(token.scope().path()));
+            case Reply.Extent extent ->
+                sum(extent.pieces(), piece -> PIECE_BYTES + (piece instanceof Piece.Bytes ? piece.length() : 0L));
+            case Reply.Results results -> sum(results.items(), result -> of(result.reply()));
+            case Reply.Changes page ->
+                sum(
+                        page.revisions(),
+                        revision -> RECORD_BYTES
+                                + sum(
+                                        revision.changes(),
+                                        change -> of(change.stat()) + of(change.from()) + of(change.to())));
+            case Reply.Done _,
+                    Reply.Counted _,
+                    Reply.Conflict _,
+                    Reply.Delegated _,
+                    Reply.Staged _,
+                    Reply.SnapshotCost _ -> RECORD_BYTES;
+        };
     }
 
     /** The paths of a page share the names of its directory. */
@@ -298,56 +279,40 @@ public final class HeapSize {
     }
 
     public static long ofParsed(Operation operation) {
-        if (operation instanceof Command.Create create) {
-            return names(create.path()) + of(create.attributes());
-        } else if (operation instanceof Command.PutContent put) {
-            return names(put.path()) + of(put.attributes());
-        } else if (operation instanceof Command.SetAttributes set) {
-            return names(set.path()) + of(set.attributes());
-        } else if (operation instanceof Command.Delete delete) {
-            return names(delete.path());
-        } else if (operation instanceof Command.Rename rename) {
-            return names(rename.from()) + names(rename.to());
-        } else if (operation instanceof Command.Copy copy) {
-            return names(copy.from()) + names(copy.to());
-        } else if (operation instanceof Command.OnObjects objects) {
-            return names(objects.change().path());
-        } else if (operation instanceof Command.Link link) {
-            return names(link.from()) + names(link.to());
-        } else if (operation instanceof Command.Write write) {
-            return names(write.path()) + of(write.attributes());
-        } else if (operation instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Open open) {
-            return names(open.path()) + (open.create() == null ? 0 : of(open.create()));
-        } else if (operation instanceof Command.Lease lease && lease.change() instanceof LeaseChange.Recover recover) {
-            return names(recover.path());
-        } else if (operation instanceof Command.Lease lease
-                && lease.change() instanceof LeaseChange.Delegate delegate) {
-            return names(delegate.path());
-        } else if (operation instanceof Query.GetWriter writer) {
-            return names(writer.path());
-        } else if (operation instanceof Query.GetRange range) {
-            return names(range.path());
-        } else if (operation instanceof Query.GetStat stat) {
-            return names(stat.path());
-        } else if (operation instanceof Query.GetContent content) {
-            return names(content.path());
-        } else if (operation instanceof Query.GetPage page) {
-            return names(page.path());
-        } else if (operation instanceof Command.Lease lease) {
-            Kinds.requireAmong(
-                    lease.change(),
-                    LeaseChange.Acquire.class,
-                    LeaseChange.Renew.class,
-                    LeaseChange.End.class,
-                    LeaseChange.Close.class,
-                    LeaseChange.Lock.class,
-                    LeaseChange.Wait.class,
-                    LeaseChange.Stamp.class,
-                    LeaseChange.Recall.class);
-        } else {
-            Kinds.requireAmong(operation, Query.GetConflict.class, Query.GetLease.class);
-        }
-        return RECORD_BYTES;
+        return switch (operation) {
+            case Command.Create create -> names(create.path()) + of(create.attributes());
+            case Command.PutContent put -> names(put.path()) + of(put.attributes());
+            case Command.SetAttributes set -> names(set.path()) + of(set.attributes());
+            case Command.Delete delete -> names(delete.path());
+            case Command.Rename rename -> names(rename.from()) + names(rename.to());
+            case Command.Copy copy -> names(copy.from()) + names(copy.to());
+            case Command.OnObjects objects -> names(objects.change().path());
+            case Command.Link link -> names(link.from()) + names(link.to());
+            case Command.Write write -> names(write.path()) + of(write.attributes());
+            case Command.Lease lease -> ofParsed(lease.change());
+            case Query.GetWriter writer -> names(writer.path());
+            case Query.GetRange range -> names(range.path());
+            case Query.GetStat stat -> names(stat.path());
+            case Query.GetContent content -> names(content.path());
+            case Query.GetPage page -> names(page.path());
+            case Query.GetConflict _, Query.GetLease _ -> RECORD_BYTES;
+        };
+    }
+
+    private static long ofParsed(LeaseChange change) {
+        return switch (change) {
+            case LeaseChange.Open open -> names(open.path()) + (open.create() == null ? 0 : of(open.create()));
+            case LeaseChange.Recover recover -> names(recover.path());
+            case LeaseChange.Delegate delegate -> names(delegate.path());
+            case LeaseChange.Acquire _,
+                    LeaseChange.Renew _,
+                    LeaseChange.End _,
+                    LeaseChange.Close _,
+                    LeaseChange.Lock _,
+                    LeaseChange.Wait _,
+                    LeaseChange.Stamp _,
+                    LeaseChange.Recall _ -> RECORD_BYTES;
+        };
     }
 
     private static long names(FilePath path) {

@@ -105,37 +105,28 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Account command) {
-        Kinds.requireAmong(
-                command.change(),
-                AccountChange.PutUser.class,
-                AccountChange.DeleteUser.class,
-                AccountChange.CreateToken.class,
-                AccountChange.RevokeToken.class);
-        if (command.change() instanceof AccountChange.CreateToken token && token.given() != null) {
-            return Feature.CHOSEN_KEYS.level();
-        }
-        if (command.change() instanceof AccountChange.CreateToken token && token.literal()) {
-            return Feature.NESTED_TOKENS.level();
-        }
-        if (command.change() instanceof AccountChange.PutUser put && put.passwordRevision() != 0) {
-            return Feature.CONDITIONAL_USERS.level();
-        }
-        boolean newer = (command.change() instanceof AccountChange.PutUser put && put.actsFor() != null)
-                || (command.change() instanceof AccountChange.CreateToken create && create.job());
-        return (newer ? Feature.PROXY_USERS : Feature.USERS).level();
+        Feature needed = switch (command.change()) {
+            case AccountChange.CreateToken token when token.given() != null -> Feature.CHOSEN_KEYS;
+            case AccountChange.CreateToken token when token.literal() -> Feature.NESTED_TOKENS;
+            case AccountChange.CreateToken token -> token.job() ? Feature.PROXY_USERS : Feature.USERS;
+            case AccountChange.PutUser put when put.passwordRevision() != 0 -> Feature.CONDITIONAL_USERS;
+            case AccountChange.PutUser put -> put.actsFor() != null ? Feature.PROXY_USERS : Feature.USERS;
+            case AccountChange.DeleteUser _, AccountChange.RevokeToken _ -> Feature.USERS;
+        };
+        return needed.level();
     }
 
     @Override
     public Integer handle(Command.Snapshot command) {
-        Kinds.requireAmong(
-                command.change(),
-                SnapshotChange.Create.class,
-                SnapshotChange.Alter.class,
-                SnapshotChange.Delete.class,
-                SnapshotChange.Rollback.class,
-                SnapshotChange.Restore.class,
-                SnapshotChange.Schedule.class);
-        return (command.change().lockMillis() == 0 ? Feature.SNAPSHOTS : Feature.RETENTION_LOCKS).level();
+        return switch (command.change()) {
+            case SnapshotChange.Create _,
+                    SnapshotChange.Alter _,
+                    SnapshotChange.Delete _,
+                    SnapshotChange.Rollback _,
+                    SnapshotChange.Restore _,
+                    SnapshotChange.Schedule _ ->
+                (command.change().lockMillis() == 0 ? Feature.SNAPSHOTS : Feature.RETENTION_LOCKS).level();
+        };
     }
 
     @Override
@@ -177,13 +168,10 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Trash command) {
-        Kinds.requireAmong(
-                command.change(),
-                TrashChange.Undelete.class,
-                TrashChange.Empty.class,
-                TrashChange.SetLimits.class,
-                TrashChange.MakeRoom.class);
-        return Feature.TRASH.level();
+        return switch (command.change()) {
+            case TrashChange.Undelete _, TrashChange.Empty _, TrashChange.SetLimits _, TrashChange.MakeRoom _ ->
+                Feature.TRASH.level();
+        };
     }
 
     @Override
@@ -199,37 +187,29 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Write command) {
-        Kinds.requireAmong(
-                command.data(), Command.Data.Bytes.class, Command.Data.Chunks.class, Command.Data.Hole.class);
-        return posix(command.path());
+        return switch (command.data()) {
+            case Command.Data.Bytes _, Command.Data.Chunks _, Command.Data.Hole _ -> posix(command.path());
+        };
     }
 
     @Override
     public Integer handle(Command.Lease command) {
-        Kinds.requireAmong(
-                command.change(),
-                LeaseChange.Acquire.class,
-                LeaseChange.Renew.class,
-                LeaseChange.End.class,
-                LeaseChange.Open.class,
-                LeaseChange.Close.class,
-                LeaseChange.Recover.class,
-                LeaseChange.Lock.class,
-                LeaseChange.Wait.class,
-                LeaseChange.Delegate.class,
-                LeaseChange.Stamp.class,
-                LeaseChange.Recall.class);
-        if (command.change() instanceof LeaseChange.Open open) {
-            return open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES.level() : posix(open.path());
-        } else if (command.change() instanceof LeaseChange.Delegate delegate) {
-            if (delegate.readOnly()) {
-                return Feature.READ_DELEGATIONS.level();
-            }
-            return delegate.wide() ? Feature.WIDE_DELEGATIONS.level() : posix(delegate.path());
-        } else if (command.change() instanceof LeaseChange.Recover recover) {
-            return posix(recover.path());
-        }
-        return command.change() instanceof LeaseChange.Wait ? Feature.LOCK_WAITS.level() : Feature.POSIX.level();
+        return switch (command.change()) {
+            case LeaseChange.Open open ->
+                open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES.level() : posix(open.path());
+            case LeaseChange.Delegate delegate when delegate.readOnly() -> Feature.READ_DELEGATIONS.level();
+            case LeaseChange.Delegate delegate ->
+                delegate.wide() ? Feature.WIDE_DELEGATIONS.level() : posix(delegate.path());
+            case LeaseChange.Recover recover -> posix(recover.path());
+            case LeaseChange.Wait _ -> Feature.LOCK_WAITS.level();
+            case LeaseChange.Acquire _,
+                    LeaseChange.Renew _,
+                    LeaseChange.End _,
+                    LeaseChange.Close _,
+                    LeaseChange.Lock _,
+                    LeaseChange.Stamp _,
+                    LeaseChange.Recall _ -> Feature.POSIX.level();
+        };
     }
 
     @Override
@@ -255,17 +235,15 @@ final class CommandLevel implements Command.Handler<Integer> {
     }
 
     private int of(Operation operation) {
-        if (operation instanceof Command command) {
-            return command.dispatch(this);
-        }
-        if (operation instanceof Query.GetStat
-                || operation instanceof Query.GetPage
-                || operation instanceof Query.GetContent) {
-            return of(((Operation.OnPath) operation).path());
-        }
-        Kinds.requireAmong(
-                operation, Query.GetRange.class, Query.GetConflict.class, Query.GetWriter.class, Query.GetLease.class);
-        return operation instanceof Operation.OnPath one ? posix(one.path()) : Feature.POSIX.level();
+        return switch (operation) {
+            case Command command -> command.dispatch(this);
+            case Query.GetStat stat -> of(stat.path());
+            case Query.GetPage page -> of(page.path());
+            case Query.GetContent content -> of(content.path());
+            case Query.GetRange range -> posix(range.path());
+            case Query.GetWriter writer -> posix(writer.path());
+            case Query.GetConflict _, Query.GetLease _ -> Feature.POSIX.level();
+        };
     }
 
     private static int of(FilePath path) {

@@ -120,31 +120,22 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
 
     @Override
     public Boolean handle(Command.Account command) {
-        AccountChange change = command.change();
-        if (change instanceof AccountChange.DeleteUser || change instanceof AccountChange.RevokeToken) {
-            return true;
-        }
-        // Rights must be taken away also now, and a login through an identity provider stores the user's groups.
-        if (change instanceof AccountChange.PutUser put) {
-            return !put.create();
-        }
-        Kinds.requireAmong(change, AccountChange.CreateToken.class);
-        return false;
+        return switch (command.change()) {
+            case AccountChange.DeleteUser _, AccountChange.RevokeToken _ -> true;
+            // Rights must be taken away also now, and a login through an identity provider stores the user's groups.
+            case AccountChange.PutUser put -> !put.create();
+            case AccountChange.CreateToken _ -> false;
+        };
     }
 
     @Override
     public Boolean handle(Command.Snapshot command) {
-        SnapshotChange change = command.change();
-        if (change instanceof SnapshotChange.Schedule schedule) {
-            return schedule.everyMillis() == 0;
-        }
-        // A held snapshot must be released before it can be deleted.
-        if (change instanceof SnapshotChange.Delete || change instanceof SnapshotChange.Alter) {
-            return true;
-        }
-        Kinds.requireAmong(
-                change, SnapshotChange.Create.class, SnapshotChange.Rollback.class, SnapshotChange.Restore.class);
-        return false;
+        return switch (command.change()) {
+            case SnapshotChange.Schedule schedule -> schedule.everyMillis() == 0;
+            // A held snapshot must be released before it can be deleted.
+            case SnapshotChange.Delete _, SnapshotChange.Alter _ -> true;
+            case SnapshotChange.Create _, SnapshotChange.Rollback _, SnapshotChange.Restore _ -> false;
+        };
     }
 
     @Override
@@ -160,12 +151,10 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
 
     @Override
     public Boolean handle(Command.Trash command) {
-        if (command.change() instanceof TrashChange.Undelete) {
-            return false;
-        }
-        Kinds.requireAmong(
-                command.change(), TrashChange.Empty.class, TrashChange.SetLimits.class, TrashChange.MakeRoom.class);
-        return true;
+        return switch (command.change()) {
+            case TrashChange.Undelete _ -> false;
+            case TrashChange.Empty _, TrashChange.SetLimits _, TrashChange.MakeRoom _ -> true;
+        };
     }
 
     @Override
@@ -180,34 +169,28 @@ public record LowDiskRules(ToLongFunction<FilePath> sizes) implements Command.Ha
 
     @Override
     public Boolean handle(Command.Write command) {
-        if (command.data() instanceof Command.Data.Hole) {
-            return addsNothing(command.attributes());
-        }
-        Kinds.requireAmong(command.data(), Command.Data.Bytes.class, Command.Data.Chunks.class);
-        return false;
+        return switch (command.data()) {
+            case Command.Data.Hole _ -> addsNothing(command.attributes());
+            case Command.Data.Bytes _, Command.Data.Chunks _ -> false;
+        };
     }
 
     @Override
     public Boolean handle(Command.Lease command) {
-        LeaseChange change = command.change();
-        if (change instanceof LeaseChange.Open open) {
-            return open.access() != LeaseChange.Access.TEMPORARY && (open.create() == null || exists(open.path()));
-        }
-        if (change instanceof LeaseChange.Delegate) {
-            return false;
-        }
-        Kinds.requireAmong(
-                change,
-                LeaseChange.Acquire.class,
-                LeaseChange.Renew.class,
-                LeaseChange.End.class,
-                LeaseChange.Close.class,
-                LeaseChange.Recover.class,
-                LeaseChange.Lock.class,
-                LeaseChange.Wait.class,
-                LeaseChange.Stamp.class,
-                LeaseChange.Recall.class);
-        return true;
+        return switch (command.change()) {
+            case LeaseChange.Open open ->
+                open.access() != LeaseChange.Access.TEMPORARY && (open.create() == null || exists(open.path()));
+            case LeaseChange.Delegate _ -> false;
+            case LeaseChange.Acquire _,
+                    LeaseChange.Renew _,
+                    LeaseChange.End _,
+                    LeaseChange.Close _,
+                    LeaseChange.Recover _,
+                    LeaseChange.Lock _,
+                    LeaseChange.Wait _,
+                    LeaseChange.Stamp _,
+                    LeaseChange.Recall _ -> true;
+        };
     }
 
     @Override

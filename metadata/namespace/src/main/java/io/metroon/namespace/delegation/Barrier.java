@@ -3,7 +3,6 @@ package io.metroon.namespace.delegation;
 import io.metroon.namespace.AccountChange;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Feature;
-import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
@@ -240,69 +239,63 @@ public record Barrier(
 
     /** Stops a query whose answer a holder may have changed. Later pages and earlier revisions show the past, and pass. */
     public static void check(Query query, VisibleTree tree) {
-        if (query instanceof Query.GetEncodedPage encoded) {
-            check(encoded.page(), tree);
-        } else if (query instanceof Query.GetPage page) {
-            if (page.cursor() == null) {
-                walk(tree, page.path(), true, Reach.ENTRIES);
+        switch (query) {
+            case Query.GetEncodedPage encoded -> check(encoded.page(), tree);
+            case Query.GetPage page -> {
+                if (page.cursor() == null) {
+                    walk(tree, page.path(), true, Reach.ENTRIES);
+                }
             }
-        } else if (query instanceof Query.GetStat stat) {
-            walk(tree, stat.path(), stat.follow(), Reach.NONE);
-        } else if (query instanceof Query.CheckCopy copy) {
-            walk(tree, copy.from(), true, Reach.NONE);
-            walk(tree, copy.to(), false, Reach.NONE);
-        } else if (query instanceof Query.OnObjects objects) {
-            check(objects.about(), tree);
-        } else if (query instanceof Query.Find find && find.cursor() == null) {
-            walk(tree, find.path(), false, Reach.BELOW);
-        } else if (query instanceof Query.GetDifferences diff && diff.cursor() == null) {
-            walk(tree, diff.path(), true, diff.to() == null ? Reach.BELOW : Reach.NONE);
-        } else if (query instanceof Query.GetOwnerUsage
-                || query instanceof Query.GetQuotas
-                || (query instanceof Query.At at && at.revision() == Query.At.NOW)) {
-            Predicate<DelegationRow> concerned =
-                    query instanceof Query.GetOwnerUsage usage && !usage.group() && usage.only() != null
-                            ? mayWriteAs(tree.view(), usage.only())
-                            : openTo(tree);
-            requireNoneAnywhere(tree, concerned);
-            if (query instanceof Query.At now) {
-                check(now.query(), tree);
+            case Query.GetStat stat -> walk(tree, stat.path(), stat.follow(), Reach.NONE);
+            case Query.GetContent _,
+                    Query.GetRange _,
+                    Query.GetWriter _,
+                    Query.CheckAccess _,
+                    Query.GetSuccessor _,
+                    Query.GetLocks _,
+                    Query.CheckQuota _,
+                    Query.CheckUpload _,
+                    Query.GetSnapshots _ -> walk(tree, ((Operation.OnPath) query).path(), true, Reach.NONE);
+            case Query.CheckCopy copy -> {
+                walk(tree, copy.from(), true, Reach.NONE);
+                walk(tree, copy.to(), false, Reach.NONE);
             }
-        } else if (query instanceof Query.GetSnapshotCost cost) {
-            checkCost(cost, tree);
-        } else if (query instanceof Operation.OnPath one) {
-            boolean sums = query instanceof Query.GetDirectoryUsage || query instanceof Query.GetSubdirectoryUsage;
-            if (!sums) {
-                Kinds.requireAmong(
-                        query,
-                        Query.GetContent.class,
-                        Query.GetRange.class,
-                        Query.GetWriter.class,
-                        Query.CheckAccess.class,
-                        Query.GetSuccessor.class,
-                        Query.GetLocks.class,
-                        Query.CheckQuota.class,
-                        Query.CheckUpload.class,
-                        Query.GetSnapshots.class);
+            case Query.OnObjects objects -> check(objects.about(), tree);
+            case Query.Find find -> {
+                if (find.cursor() == null) {
+                    walk(tree, find.path(), false, Reach.BELOW);
+                }
             }
-            walk(tree, one.path(), true, sums ? Reach.ANSWERING_BELOW : Reach.NONE);
-        } else {
-            Kinds.requireAmong(
-                    query,
-                    Query.Find.class,
-                    Query.GetDifferences.class,
-                    Query.At.class,
-                    Query.GetConflict.class,
-                    Query.GetLeases.class,
-                    Query.GetLease.class,
-                    Query.GetTrash.class,
-                    Query.OnVersions.class,
-                    Query.GetUsage.class,
-                    Query.GetRoom.class,
-                    Query.GetExtent.class,
-                    Query.GetChanges.class,
-                    Query.Account.class,
-                    Query.As.class);
+            case Query.GetDifferences diff -> {
+                if (diff.cursor() == null) {
+                    walk(tree, diff.path(), true, diff.to() == null ? Reach.BELOW : Reach.NONE);
+                }
+            }
+            case Query.GetOwnerUsage usage ->
+                requireNoneAnywhere(
+                        tree,
+                        !usage.group() && usage.only() != null ? mayWriteAs(tree.view(), usage.only()) : openTo(tree));
+            case Query.GetQuotas _ -> requireNoneAnywhere(tree, openTo(tree));
+            case Query.At at -> {
+                if (at.revision() == Query.At.NOW) {
+                    requireNoneAnywhere(tree, openTo(tree));
+                    check(at.query(), tree);
+                }
+            }
+            case Query.GetSnapshotCost cost -> checkCost(cost, tree);
+            case Query.GetDirectoryUsage usage -> walk(tree, usage.path(), true, Reach.ANSWERING_BELOW);
+            case Query.GetSubdirectoryUsage usage -> walk(tree, usage.path(), true, Reach.ANSWERING_BELOW);
+            case Query.GetConflict _,
+                    Query.GetLeases _,
+                    Query.GetLease _,
+                    Query.GetTrash _,
+                    Query.OnVersions _,
+                    Query.GetUsage _,
+                    Query.GetRoom _,
+                    Query.GetExtent _,
+                    Query.GetChanges _,
+                    Query.Account _,
+                    Query.As _ -> {}
         }
     }
 

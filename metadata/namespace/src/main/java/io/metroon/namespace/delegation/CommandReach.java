@@ -1,7 +1,6 @@
 package io.metroon.namespace.delegation;
 
 import io.metroon.namespace.Command;
-import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LeaseChange;
 import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.TrashChange;
@@ -98,15 +97,11 @@ final class CommandReach implements Command.Handler<Reach> {
 
     @Override
     public Reach handle(Command.Snapshot command) {
-        SnapshotChange change = command.change();
-        if (change instanceof SnapshotChange.Alter || change instanceof SnapshotChange.Delete) {
-            return Reach.NONE;
-        }
-        if (change instanceof SnapshotChange.Create || change instanceof SnapshotChange.Schedule) {
-            return Reach.ANSWERING;
-        }
-        Kinds.requireAmong(change, SnapshotChange.Rollback.class, SnapshotChange.Restore.class);
-        return Reach.WHOLE;
+        return switch (command.change()) {
+            case SnapshotChange.Alter _, SnapshotChange.Delete _ -> Reach.NONE;
+            case SnapshotChange.Create _, SnapshotChange.Schedule _ -> Reach.ANSWERING;
+            case SnapshotChange.Rollback _, SnapshotChange.Restore _ -> Reach.WHOLE;
+        };
     }
 
     @Override
@@ -121,13 +116,10 @@ final class CommandReach implements Command.Handler<Reach> {
 
     @Override
     public Reach handle(Command.Trash command) {
-        Kinds.requireAmong(
-                command.change(),
-                TrashChange.Undelete.class,
-                TrashChange.Empty.class,
-                TrashChange.SetLimits.class,
-                TrashChange.MakeRoom.class);
-        return Reach.NONE;
+        return switch (command.change()) {
+            case TrashChange.Undelete _, TrashChange.Empty _, TrashChange.SetLimits _, TrashChange.MakeRoom _ ->
+                Reach.NONE;
+        };
     }
 
     @Override
@@ -147,20 +139,19 @@ final class CommandReach implements Command.Handler<Reach> {
 
     @Override
     public Reach handle(Command.Lease command) {
-        Kinds.requireAmong(
-                command.change(),
-                LeaseChange.Acquire.class,
-                LeaseChange.Renew.class,
-                LeaseChange.End.class,
-                LeaseChange.Open.class,
-                LeaseChange.Close.class,
-                LeaseChange.Recover.class,
-                LeaseChange.Lock.class,
-                LeaseChange.Wait.class,
-                LeaseChange.Delegate.class,
-                LeaseChange.Stamp.class,
-                LeaseChange.Recall.class);
-        return command.change() instanceof LeaseChange.Open ? Reach.OTHER_NAMES : Reach.NONE;
+        return switch (command.change()) {
+            case LeaseChange.Open _ -> Reach.OTHER_NAMES;
+            case LeaseChange.Acquire _,
+                    LeaseChange.Renew _,
+                    LeaseChange.End _,
+                    LeaseChange.Close _,
+                    LeaseChange.Recover _,
+                    LeaseChange.Lock _,
+                    LeaseChange.Wait _,
+                    LeaseChange.Delegate _,
+                    LeaseChange.Stamp _,
+                    LeaseChange.Recall _ -> Reach.NONE;
+        };
     }
 
     @Override

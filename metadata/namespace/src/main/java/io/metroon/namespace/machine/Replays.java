@@ -1,6 +1,5 @@
 package io.metroon.namespace.machine;
 
-import io.metroon.namespace.Kinds;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -35,63 +34,49 @@ record Replays(Tree tree) {
     }
 
     private Reply checked(Reply reply, long revision) {
-        if (reply instanceof Reply.Results results) {
-            return new Reply.Results(results.items().stream()
-                    .map(item -> new Reply.Result(checked(item.reply(), revision), item.replayed()))
-                    .toList());
-        }
-        if (reply instanceof Reply.Stated stated) {
-            return maySee(stated.stat(), 0) ? reply : withheld(stated.stat().path(), revision);
-        }
-        if (reply instanceof Reply.Locked locked) {
-            return maySee(locked.stat(), 0) ? reply : withheld(locked.stat().path(), revision);
-        }
-        if (reply instanceof Reply.Content content) {
-            return maySee(content.stat(), Permissions.READ)
-                    ? reply
-                    : withheld(content.stat().path(), revision);
-        }
-        if (reply instanceof Reply.Chunked chunked) {
-            return maySee(chunked.stat(), Permissions.READ)
-                    ? reply
-                    : withheld(chunked.stat().path(), revision);
-        }
-        if (reply instanceof Reply.Range range) {
-            return maySee(range.stat(), Permissions.READ)
-                    ? reply
-                    : withheld(range.stat().path(), revision);
-        }
-        if (reply instanceof Reply.Listed listed) {
-            boolean listable = maySee(listed.path(), true, 0, Permissions.READ)
-                    && maySee(listed.path(), true, 0, Permissions.SEARCH);
-            return listable ? reply : withheld(listed.path(), revision);
-        }
-        // These show no entry, or are the reply to no command.
-        Kinds.requireAmong(
-                reply,
-                Refusal.class,
-                Reply.Done.class,
-                Reply.EncodedPage.class,
-                Reply.Locks.class,
-                Reply.Counted.class,
-                Reply.Standings.class,
-                Reply.Found.class,
-                Reply.ObjectPage.class,
-                Reply.Extent.class,
-                Reply.Leases.class,
-                Reply.Conflict.class,
-                Reply.Delegated.class,
-                Reply.Staged.class,
-                Reply.Accounts.class,
-                Reply.Snapshots.class,
-                Reply.SnapshotCost.class,
-                Reply.Trash.class,
-                Reply.VersionStatus.class,
-                Reply.VersionPage.class,
-                Reply.Stepped.class,
-                Reply.Differences.class,
-                Reply.Changes.class);
-        return reply;
+        return switch (reply) {
+            case Reply.Results results ->
+                new Reply.Results(results.items().stream()
+                        .map(item -> new Reply.Result(checked(item.reply(), revision), item.replayed()))
+                        .toList());
+            case Reply.Stated stated -> ifVisible(reply, stated.stat(), 0, revision);
+            case Reply.Locked locked -> ifVisible(reply, locked.stat(), 0, revision);
+            case Reply.Content content -> ifVisible(reply, content.stat(), Permissions.READ, revision);
+            case Reply.Chunked chunked -> ifVisible(reply, chunked.stat(), Permissions.READ, revision);
+            case Reply.Range range -> ifVisible(reply, range.stat(), Permissions.READ, revision);
+            case Reply.Listed listed -> {
+                boolean listable = maySee(listed.path(), true, 0, Permissions.READ)
+                        && maySee(listed.path(), true, 0, Permissions.SEARCH);
+                yield listable ? reply : withheld(listed.path(), revision);
+            }
+            // These show no entry, or are the reply to no command.
+            case Refusal _,
+                    Reply.Done _,
+                    Reply.EncodedPage _,
+                    Reply.Locks _,
+                    Reply.Counted _,
+                    Reply.Standings _,
+                    Reply.Found _,
+                    Reply.ObjectPage _,
+                    Reply.Extent _,
+                    Reply.Leases _,
+                    Reply.Conflict _,
+                    Reply.Delegated _,
+                    Reply.Staged _,
+                    Reply.Accounts _,
+                    Reply.Snapshots _,
+                    Reply.SnapshotCost _,
+                    Reply.Trash _,
+                    Reply.VersionStatus _,
+                    Reply.VersionPage _,
+                    Reply.Stepped _,
+                    Reply.Differences _,
+                    Reply.Changes _ -> reply;
+        };
+    }
+
+    private Reply ifVisible(Reply reply, Stat stat, int rights, long revision) {
+        return maySee(stat, rights) ? reply : withheld(stat.path(), revision);
     }
 
     private static Refusal withheld(FilePath path, long revision) {

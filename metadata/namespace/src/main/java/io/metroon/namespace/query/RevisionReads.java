@@ -1,6 +1,5 @@
 package io.metroon.namespace.query;
 
-import io.metroon.namespace.Kinds;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -133,33 +132,40 @@ final class RevisionReads {
     }
 
     private static boolean needsMoreThanTheTree(Query query) {
-        if (UsageQueries.answers(query)
-                || query instanceof Query.GetTrash
-                || query instanceof Query.OnVersions
-                || query instanceof Query.GetLeases
-                || query instanceof Query.GetLease
-                || query instanceof Query.GetSnapshots
-                || query instanceof Query.GetSnapshotCost
-                || query instanceof Query.GetDifferences) {
-            return true;
-        }
-        Kinds.requireAmong(
-                query,
-                Query.GetStat.class,
-                Query.GetPage.class,
-                Query.GetEncodedPage.class,
-                Query.GetContent.class,
-                Query.GetRange.class,
-                Query.GetExtent.class,
-                Query.GetConflict.class,
-                Query.GetWriter.class,
-                Query.GetLocks.class,
-                Query.CheckAccess.class,
-                Query.CheckCopy.class,
-                Query.GetSuccessor.class,
-                Query.OnObjects.class,
-                Query.Find.class);
-        return false;
+        return switch (query) {
+            case Query.GetUsage _,
+                    Query.GetDirectoryUsage _,
+                    Query.GetSubdirectoryUsage _,
+                    Query.GetOwnerUsage _,
+                    Query.GetQuotas _,
+                    Query.GetRoom _,
+                    Query.CheckQuota _,
+                    Query.CheckUpload _,
+                    Query.GetTrash _,
+                    Query.OnVersions _,
+                    Query.GetLeases _,
+                    Query.GetLease _,
+                    Query.GetSnapshots _,
+                    Query.GetSnapshotCost _,
+                    Query.GetDifferences _ -> true;
+            case Query.GetStat _,
+                    Query.GetPage _,
+                    Query.GetEncodedPage _,
+                    Query.GetContent _,
+                    Query.GetRange _,
+                    Query.GetExtent _,
+                    Query.GetConflict _,
+                    Query.GetWriter _,
+                    Query.GetLocks _,
+                    Query.CheckAccess _,
+                    Query.CheckCopy _,
+                    Query.GetSuccessor _,
+                    Query.OnObjects _,
+                    Query.Find _ -> false;
+            case Query.As _, Query.At _, Query.Account _, Query.GetChanges _ ->
+                throw new IllegalStateException(
+                        "Query.At refuses " + query.getClass().getName());
+        };
     }
 
     private NamespaceState find(long revision, NamespaceState newest) {

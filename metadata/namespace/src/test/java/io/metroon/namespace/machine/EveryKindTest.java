@@ -5,38 +5,20 @@ import static io.metroon.namespace.machine.Tester.directory;
 import static io.metroon.namespace.machine.Tester.take;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
-import io.metroon.namespace.Kinds;
 import io.metroon.namespace.LowDiskRules;
 import io.metroon.namespace.Operation;
 import io.metroon.namespace.Query;
-import io.metroon.namespace.Refusal;
-import io.metroon.namespace.Reply;
-import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.Samples;
-import io.metroon.namespace.model.Caller;
-import io.metroon.namespace.model.Limits;
-import io.metroon.namespace.store.NamespaceStore;
-import io.metroon.namespace.store.Rows;
-import io.metroon.namespace.tree.Overlay;
-import io.metroon.namespace.tree.Principal;
-import io.metroon.namespace.tree.Tree;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Passes every kind of command, query and reply through the rules that end in {@link Kinds}, which throws for a kind without a rule. */
+/** Passes every kind of command and query through the namespace. Not all of its dispatch is checked by the compiler. */
 class EveryKindTest {
     private final Tester tester = new Tester();
-
-    @Test
-    void aKindWithoutARule_throws() {
-        assertThatThrownBy(() -> Kinds.requireAmong(new Reply.Done(), Refusal.class))
-                .hasMessageContaining("Done");
-    }
 
     @Test
     void everyCommand_hasALevel_aRuleForLowDisks_andAReach() {
@@ -61,19 +43,6 @@ class EveryKindTest {
                     .contains(query.getClass())) {
                 assertThatCode(() -> tester.ask(new Query.At(snapshot, query))).doesNotThrowAnyException();
             }
-        }
-    }
-
-    @Test
-    void everyReply_hasARuleForReplays() {
-        Tree tree = new Tree(new Rows(NamespaceStore.inMemory()), Limits.DEFAULT, () -> Overlay.NONE);
-        tree.format();
-        tree.serve(new Principal(new Caller(Caller.ROOT, List.of()), null));
-        for (Reply reply : Samples.of(Reply.class)) {
-            assertThat(new Replays(tree)
-                            .checked(new RevisionedReply(1, reply, true))
-                            .reply())
-                    .isEqualTo(reply);
         }
     }
 }
