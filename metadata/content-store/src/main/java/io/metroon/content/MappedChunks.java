@@ -3,11 +3,10 @@ package io.metroon.content;
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
 import java.lang.management.ManagementFactory;
-import java.lang.reflect.Field;
-import java.lang.reflect.Method;
 import java.nio.ByteBuffer;
-import java.nio.MappedByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -23,11 +22,14 @@ import org.jspecify.annotations.Nullable;
  * Lets a thread that must not wait for a disk, such as an event loop, read blocks of chunks from the page cache. Waking another thread costs
  * more than such a read. Only for a mapped file can Java ask whether its pages are in memory.
  *
- * <p>A file is mapped after a small read, and all are unmapped once a second: none pins a deleted file or a disk for longer. Readers hold the
- * read lock while they copy, since touching an unmapped file would crash the JVM. No system call is made with the write lock. Thread-safe.
+ * <p>A file is mapped after a small read, and all are unmapped once a second: none pins a deleted file or a disk for longer. The files of a
+ * second share one arena, since closing an arena interrupts every thread of the process for a moment. Readers hold the read lock while they
+ * copy, so none meets a closed arena. No system call is made with the write lock. Thread-safe.
  */
 final class MappedChunks {
-    private static final @Nullable Unmapper UNMAPPER = Unmapper.find();
+    /** Windows can't delete or replace a mapped file. */
+    private static final boolean MAY_MAP =
+            ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean;
 
     /** One for all disks, since the process has one limit of mappings. */
     static final MappedChunks OF_PROCESS =
@@ -36,31 +38,17 @@ final class MappedChunks {
     private final int filesMax;
     private final Executor later;
     private final ReadWriteLock lock = new ReentrantReadWriteLock();
-    private Map<Key, MappedByteBuffer> files = new HashMap<>();
-    private boolean unmapsLater;
+    private Map<Key, MemorySegment> files = new HashMap<>();
+    /** Null while nothing is mapped. */
+    private @Nullable Arena arena;
+    /** In the arena, with those of removed chunks and those that are being made. */
+    private int mappings;
 
     private record Key(Path root, Chunk chunk) {}
 
-    /** Java 17 has no public way to unmap a file before the garbage collector does. */
-    private record Unmapper(Object unsafe, Method invokeCleaner) {
-        /** Null where no file is to be mapped. Windows can't delete or replace a mapped one. */
-        static @Nullable Unmapper find() {
-            try {
-                Class<?> type = Class.forName("sun.misc.Unsafe");
-                Field instance = type.getDeclaredField("theUnsafe");
-                instance.setAccessible(true);
-                Unmapper found = new Unmapper(instance.get(null), type.getMethod("invokeCleaner", ByteBuffer.class));
-                found.invokeCleaner.invoke(found.unsafe, ByteBuffer.allocateDirect(1));
-                return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean ? found : null;
-            } catch (ReflectiveOperationException | RuntimeException denied) {
-                return null;
-            }
-        }
-    }
-
     /** {@code later} runs a task when the files are to be unmapped. */
     MappedChunks(int filesMax, Executor later) {
-        this.filesMax = UNMAPPER == null ? 0 : filesMax;
+        this.filesMax = MAY_MAP ? filesMax : 0;
         this.later = later;
     }
 
@@ -70,14 +58,14 @@ final class MappedChunks {
             return false;
         }
         try {
-            MappedByteBuffer file = files.get(new Key(root, chunk));
-            MappedByteBuffer part = file == null ? null : file.slice((int) span.position(), span.bytes());
+            MemorySegment file = files.get(new Key(root, chunk));
+            MemorySegment part = file == null ? null : file.asSlice(span.position(), span.bytes());
             if (part == null || !part.isLoaded()) {
                 return false;
             }
-            into.put(0, part, 0, span.bytes());
-            // After a SIGBUS, Java 17 throws only at a later call into the VM, such as this.
-            byte[][][] unused = new byte[span.block() & 1][0][0];
+            into.put(0, part.asByteBuffer(), 0, span.bytes());
+            // After a SIGBUS, compiled code goes on and throws only at a later call into the VM, such as this.
+            byte[][][] _ = new byte[span.block() & 1][0][0];
             return true;
         } catch (InternalError goneSinceTheCheck) {
             return false;
@@ -89,75 +77,81 @@ final class MappedChunks {
     /** Maps the whole file of a chunk, if there is room. Blocks. */
     void add(Path root, Chunk chunk, FileChannel channel) {
         Key key = new Key(root, chunk);
+        Arena owner = isWanted(key) ? reserve(key) : null;
+        if (owner == null) {
+            return;
+        }
         try {
-            if (isWanted(key)) {
-                MappedByteBuffer file =
-                        channel.map(FileChannel.MapMode.READ_ONLY, 0, ChunkFormat.fileBytes(chunk.length()));
-                unmap(put(key, file) ? null : file);
-            }
+            put(
+                    key,
+                    channel.map(FileChannel.MapMode.READ_ONLY, 0, ChunkFormat.fileBytes(chunk.length()), owner),
+                    owner);
         } catch (IOException unsupported) {
             // Each read then opens the file.
+        } catch (IllegalStateException closedMeanwhile) {
+            // The next read maps it.
         }
     }
 
     private boolean isWanted(Key key) {
         lock.readLock().lock();
         try {
-            return files.size() < filesMax && !files.containsKey(key);
+            return mappings < filesMax && !files.containsKey(key);
         } finally {
             lock.readLock().unlock();
         }
     }
 
-    private boolean put(Key key, MappedByteBuffer file) {
+    /** Counts a mapping before it is made, since it can't be undone alone. Null if it isn't wanted. */
+    @SuppressWarnings("MustBeClosedChecker") // The timer closes the arena.
+    private @Nullable Arena reserve(Key key) {
         lock.writeLock().lock();
         try {
             if (!isWanted(key)) {
-                return false;
+                return null;
             }
-            files.put(key, file);
-            if (!unmapsLater) {
-                unmapsLater = true;
-                later.execute(this::removeAll);
+            if (arena == null) {
+                Arena opened = Arena.ofShared();
+                later.execute(() -> unmapAll(opened));
+                arena = opened;
             }
-            return true;
+            mappings++;
+            return arena;
         } finally {
             lock.writeLock().unlock();
         }
     }
 
-    /** Blocks. */
+    private void put(Key key, MemorySegment file, Arena owner) {
+        lock.writeLock().lock();
+        try {
+            if (owner.equals(arena)) {
+                files.put(key, file);
+            }
+        } finally {
+            lock.writeLock().unlock();
+        }
+    }
+
+    /** Ends the reads of a chunk. Its file is unmapped with the others. */
     void remove(Path root, Chunk chunk) {
-        MappedByteBuffer file;
         lock.writeLock().lock();
         try {
-            file = files.remove(new Key(root, chunk));
+            files.remove(new Key(root, chunk));
         } finally {
             lock.writeLock().unlock();
         }
-        unmap(file);
     }
 
-    private void removeAll() {
-        Map<Key, MappedByteBuffer> all;
+    private void unmapAll(Arena owner) {
         lock.writeLock().lock();
         try {
-            all = files;
             files = new HashMap<>();
-            unmapsLater = false;
+            arena = null;
+            mappings = 0;
         } finally {
             lock.writeLock().unlock();
         }
-        all.values().forEach(MappedChunks::unmap);
-    }
-
-    private static void unmap(@Nullable MappedByteBuffer file) {
-        try {
-            if (file != null && UNMAPPER != null) {
-                UNMAPPER.invokeCleaner.invoke(UNMAPPER.unsafe, file);
-            }
-        } catch (ReflectiveOperationException e) {
-            throw new LinkageError("a chunk can't be unmapped", e);
-        }
+        owner.close();
     }
 }

@@ -18,8 +18,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
+import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
@@ -188,6 +191,50 @@ class ChunkDirectoryTest {
         }
     }
 
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the mappings from /proc")
+    void aRemovedChunk_isUnreadableAtOnce_andCountsUntilItIsUnmapped() throws IOException {
+        Chunk removed = written(1);
+        Chunk next = written(2);
+        List<Runnable> timers = new ArrayList<>();
+        MappedChunks mapped = new MappedChunks(1, timers::add);
+        try (FileChannel first = FileChannel.open(file(removed));
+                FileChannel second = FileChannel.open(file(next))) {
+            mapped.add(temporary, removed, first);
+            mapped.remove(temporary, removed);
+            mapped.add(temporary, next, second);
+        }
+
+        assertThat(mapped.copy(temporary, removed, ChunkFormat.span(removed, 0, 1), ByteBuffer.allocate(BLOCK)))
+                .isFalse();
+        assertThat(mappings()).doesNotContain(next.name());
+        timers.removeFirst().run();
+        assertThat(mappings()).doesNotContain(removed.name());
+    }
+
+    @Test
+    @EnabledOnOs(value = OS.LINUX, disabledReason = "reads the mappings from /proc")
+    void aFileThatIsMappedWhileAllAreUnmapped_isNotKept() throws Exception {
+        Chunk chunk = written(1);
+        Queue<Runnable> timers = new ConcurrentLinkedQueue<>();
+        MappedChunks mapped = new MappedChunks(1, timers::add);
+        try (FileChannel file = FileChannel.open(file(chunk))) {
+            CompletableFuture<Void> reads = CompletableFuture.runAsync(() -> {
+                ByteBuffer block = ByteBuffer.allocate(BLOCK);
+                for (int i = 0; i < 20_000; i++) {
+                    mapped.add(temporary, chunk, file);
+                    mapped.copy(temporary, chunk, ChunkFormat.span(chunk, 0, 1), block);
+                }
+            });
+            while (!reads.isDone() || !timers.isEmpty()) {
+                Objects.requireNonNullElse(timers.poll(), Thread::yield).run();
+            }
+            reads.get();
+        }
+
+        assertThat(mappings()).doesNotContain(chunk.name());
+    }
+
     private static String mappings() throws IOException {
         return Files.readString(Path.of("/proc/self/maps"), StandardCharsets.ISO_8859_1);
     }
@@ -197,7 +244,8 @@ class ChunkDirectoryTest {
     @EnabledOnOs(value = OS.LINUX, disabledReason = "relies on what mincore(2) tells of them")
     void aBlockThatIsNotInMemory_isNotTouched() throws IOException {
         Chunk chunk = written(3 * BLOCK);
-        MappedChunks mapped = new MappedChunks(1, task -> {});
+        List<Runnable> timers = new ArrayList<>();
+        MappedChunks mapped = new MappedChunks(1, timers::add);
         ByteBuffer block = ByteBuffer.allocate(2 * BLOCK);
         try (FileChannel file = FileChannel.open(file(chunk), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             mapped.add(temporary, chunk, file);
@@ -208,11 +256,11 @@ class ChunkDirectoryTest {
                 .isTrue();
         assertThat(mapped.copy(temporary, chunk, ChunkFormat.span(chunk, 2 * BLOCK, 1), block))
                 .isFalse();
-        mapped.remove(temporary, chunk);
+        timers.forEach(Runnable::run);
     }
 
     @Test
-    void readsBesideUnmapping_getTheRightBytes() throws Exception {
+    void readsBesideRemovals_getTheRightBytes() throws Exception {
         Chunk chunk = written(3 * BLOCK);
         byte[] page = Arrays.copyOfRange(bytes(3 * BLOCK), BLOCK - 100, BLOCK + 4000);
         CompletableFuture<Void> reads = CompletableFuture.runAsync(() -> {
