@@ -31,9 +31,13 @@ final class MappedChunks {
     private static final boolean MAY_MAP =
             ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean;
 
-    /** One for all disks, since the process has one limit of mappings. */
-    static final MappedChunks OF_PROCESS =
-            new MappedChunks(1_024, CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS));
+    /** One for all disks, since the process has one limit of mappings. Avoids the common pool, which an embedding application may block. */
+    static final MappedChunks OF_PROCESS = new MappedChunks(
+            1_024,
+            CompletableFuture.delayedExecutor(
+                    1,
+                    TimeUnit.SECONDS,
+                    task -> Thread.ofPlatform().name("metroon-unmap").daemon().start(task)));
 
     private final int filesMax;
     private final Executor later;
