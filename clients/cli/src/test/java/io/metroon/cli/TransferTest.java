@@ -73,10 +73,7 @@ class TransferTest {
         Files.setLastModifiedTime(path, FileTime.from(Instant.parse(time)));
     }
 
-    /**
-     * Each entry with everything that a transfer keeps. Times of symlinks are compared to the microsecond, as JDK 17
-     * sets them.
-     */
+    /** Each entry with everything that a transfer keeps. */
     private static Map<String, String> look(Path top) throws IOException {
         Map<String, String> seen = new TreeMap<>();
         try (Stream<Path> all = Files.walk(top)) {
@@ -93,7 +90,7 @@ class TransferTest {
                 String name = path.toUri()
                         .getRawPath()
                         .substring(top.toUri().getRawPath().length());
-                seen.put(name, stat + content + " " + time.to(link ? TimeUnit.MICROSECONDS : TimeUnit.NANOSECONDS));
+                seen.put(name, stat + content + " " + time.to(TimeUnit.NANOSECONDS));
             }
         }
         return seen;

@@ -59,7 +59,7 @@ public final class ObjectCipher {
         try {
             return Cipher.getInstance(name);
         } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("Java 17 has " + name, e);
+            throw new IllegalStateException("the JDK has " + name, e);
         }
     }
 

@@ -11,8 +11,7 @@ import java.util.Objects;
 /**
  * Local file names as exact bytes, in any locale. A {@link Path} keeps the bytes that the system gave it, but its text
  * is decoded by {@code sun.jnu.encoding} and may lose some. Its URI keeps all of them, so names that are not plain text
- * are converted through URIs. Works alike on JDK 17 and 25 without a launcher flag ({@code -Dsun.jnu.encoding} has no
- * effect).
+ * are converted through URIs. Needs no launcher flag ({@code -Dsun.jnu.encoding} has no effect).
  */
 public final class LocalPaths {
     private static final boolean UTF_8 = "UTF-8".equals(System.getProperty("sun.jnu.encoding"));

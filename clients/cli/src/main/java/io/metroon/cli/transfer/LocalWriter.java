@@ -38,7 +38,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * copy. Only root can set owners; an owner that this machine doesn't know is reported, and the copy belongs to root.
  * A copy that can't have the group or the access control list of its original allows nobody more than the original.
  * Replaces nothing: on a disk that ignores case, what has the name may be another copy.
- * JDK 17 sets the times of symlinks to the microsecond, later versions to the nanosecond. Thread-safe.
+ * Thread-safe.
  */
 final class LocalWriter {
     /**

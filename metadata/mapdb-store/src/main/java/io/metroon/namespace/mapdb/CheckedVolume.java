@@ -100,8 +100,8 @@ final class CheckedVolume extends CopyingVolume {
     }
 
     /**
-     * After an unreadable page Java 17 goes on with wrong bytes, and throws an {@link InternalError} at a later call into the virtual
-     * machine. An array of arrays is always made by such a call.
+     * After an unreadable page, code that C2 has compiled goes on with wrong bytes, and throws an {@link InternalError} at a later call into
+     * the virtual machine. An array of arrays is always made by such a call.
      */
     void throwIfUnreadable() {
         byte[][][] unused = new byte[mapped.size()][0][0];

@@ -5,7 +5,7 @@ import java.util.function.LongSupplier;
 
 /**
  * Loads the pages of a mapped file before they are read. A page fault makes Linux read the device's whole read-ahead around the
- * page, 128 KiB to several MiB, and Java 17 can't say {@code MADV_RANDOM}. Loading reads only the pages that it names.
+ * page, 128 KiB to several MiB, and only a native call could say {@code MADV_RANDOM}. Loading reads only the pages that it names.
  *
  * <p>Loading costs a system call, so one bit for each page says that it was read lately. These bits also show a sequence: the longer
  * it is, the further this loads ahead, and a long one is left to the kernel's read-ahead. Thread-safe: a lost bit costs one more call.
