@@ -80,8 +80,7 @@
     <!-- After this time all threads are printed, and the test is interrupted. If it ignores that, its JVM has a limit too. -->
     <test.timeout>5 m</test.timeout>
     <test.jvm.seconds>1200</test.jvm.seconds>
-    <!-- The clients run their fast tests as on eight processors, and the others on the machine's own. From three processors on,
-         CompletableFuture uses the bounded common pool instead of a thread for each task. -->
+    <!-- The clients run their fast tests as on eight processors, and the others on the machine's own. -->
     <test.fast.processors>-1</test.fast.processors>
     <test.processors>${test.fast.processors}</test.processors>
     <!-- Replaced by the agent that counts covered lines, unless that is skipped. -->
@@ -875,7 +874,8 @@
                 <compilerArgs combine.children="append">
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:ArrayRecordComponent:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <!-- What is off is a matter of style. The name of an unused exception says what happened. -->
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -Xep:DefaultLocale:ERROR -Xep:ArrayRecordComponent:OFF -Xep:ExposedPrivateType:OFF -Xep:MixedMutabilityReturnType:OFF -Xep:UnnamedVariable:OFF -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

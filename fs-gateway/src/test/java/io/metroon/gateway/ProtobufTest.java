@@ -17,6 +17,7 @@ import io.metroon.gateway.wire.RenameMessage;
 import io.metroon.gateway.wire.ResultMessage;
 import io.metroon.gateway.wire.ResultsMessage;
 import io.metroon.gateway.wire.StatMessage;
+import io.metroon.gateway.wire.TypeMessage;
 import io.metroon.gateway.wire.XattrMessage;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
@@ -195,7 +196,7 @@ final class ProtobufTest {
                 new Bad("\"type\" must be", created(CreateMessage.newBuilder().setTypeValue(7))),
                 new Bad(
                         "\"target\" is required for a symlink",
-                        created(CreateMessage.newBuilder().setTypeValue(2))),
+                        created(CreateMessage.newBuilder().setType(TypeMessage.SYMLINK))),
                 new Bad(
                         "\"mode\" must be 0 to 07777",
                         patched(AttributesMessage.newBuilder().setMode(010000))),

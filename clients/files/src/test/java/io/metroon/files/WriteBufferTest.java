@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
+@SuppressWarnings("ReferenceEquality") // identity is meant
 class WriteBufferTest {
     private static final int MIB = 1 << 20;
 

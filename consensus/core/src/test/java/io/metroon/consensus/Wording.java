@@ -10,65 +10,56 @@ public final class Wording {
 
     /** A message. */
     public static String of(Message message) {
-        if (message instanceof PaxosMessage.Promise promise) {
-            return "Promise " + promise.ballot() + " after " + promise.afterSlot() + votes(promise.votes())
-                    + (promise.faults().isEmpty() ? "" : " in doubt " + ranges(promise.faults()));
-        } else if (message instanceof PaxosMessage.Accept accept) {
-            return "Accept " + accept.ballot() + again(accept.again()) + entries(accept.entries())
-                    + commit(accept.commitUpTo());
-        } else if (message instanceof PaxosMessage.Accepted accepted) {
-            return "Accepted " + accepted.ballot() + " up to " + accepted.ackUpTo();
-        } else if (message instanceof PaxosMessage.Heartbeat beat) {
-            return "Heartbeat " + beat.ballot() + commit(beat.commitUpTo());
-        } else if (message instanceof PaxosMessage.HeartbeatAck ack) {
-            return "HeartbeatAck " + ack.ballot() + " has up to " + ack.receivedUpTo();
-        } else if (message instanceof RaftMessage.AppendEntries append) {
-            return "AppendEntries " + append.ballot() + " after " + of(append.prev()) + entries(append.entries())
-                    + commit(append.commitUpTo());
-        } else if (message instanceof EpochMessage.LearnResponse response) {
-            return "LearnResponse" + entries(response.entries()) + " confirmed "
-                    + response.confirmed().size() + commit(response.chosenUpTo());
-        }
-        return ofShort(message);
+        return switch (message) {
+            case PaxosMessage.Promise promise ->
+                "Promise " + promise.ballot() + " after " + promise.afterSlot() + votes(promise.votes())
+                        + (promise.faults().isEmpty() ? "" : " in doubt " + ranges(promise.faults()));
+            case PaxosMessage.Accept accept ->
+                "Accept " + accept.ballot() + again(accept.again()) + entries(accept.entries())
+                        + commit(accept.commitUpTo());
+            case PaxosMessage.Accepted accepted -> "Accepted " + accepted.ballot() + " up to " + accepted.ackUpTo();
+            case PaxosMessage.Heartbeat beat -> "Heartbeat " + beat.ballot() + commit(beat.commitUpTo());
+            case PaxosMessage.HeartbeatAck ack -> "HeartbeatAck " + ack.ballot() + " has up to " + ack.receivedUpTo();
+            case RaftMessage.AppendEntries append ->
+                "AppendEntries " + append.ballot() + " after " + of(append.prev()) + entries(append.entries())
+                        + commit(append.commitUpTo());
+            case EpochMessage.LearnResponse response ->
+                "LearnResponse" + entries(response.entries()) + " confirmed "
+                        + response.confirmed().size() + commit(response.chosenUpTo());
+            default -> ofShort(message);
+        };
     }
 
     private static String ofShort(Message message) {
-        if (message instanceof EngineMessage.Probe probe) {
-            return "Probe, chosen up to " + probe.chosenUpTo() + end(probe.last());
-        } else if (message instanceof EngineMessage.ProbeReply reply) {
-            return "ProbeReply " + (reply.ok() ? "yes" : "no");
-        } else if (message instanceof PaxosMessage.Prepare prepare) {
-            return "Prepare " + prepare.ballot() + " from slot " + prepare.fromSlot();
-        } else if (message instanceof PaxosMessage.Reject reject) {
-            return "Reject " + reject.ballot() + ", promised " + reject.promised();
-        } else if (message instanceof RaftMessage.RequestVote request) {
-            return "RequestVote " + request.ballot() + end(request.last());
-        } else if (message instanceof RaftMessage.VoteReply reply) {
-            return "VoteReply " + reply.ballot() + (reply.granted() ? " granted" : " refused, in " + reply.promised());
-        } else if (message instanceof RaftMessage.AppendReply reply) {
-            return "AppendReply " + reply.ballot()
-                    + (reply.matched()
-                            ? " durable up to " + reply.ackUpTo()
-                            : " no match, in " + reply.promised() + ", perhaps up to " + reply.receivedUpTo());
-        } else if (message instanceof EpochMessage.LearnRequest request) {
-            return "LearnRequest from " + request.fromSlot() + " to " + request.toSlot();
-        } else if (message instanceof EngineMessage.ValueRequest request) {
-            return "ValueRequest slot " + request.slot() + " of " + request.ballot();
-        } else if (message instanceof EngineMessage.ValueResponse response) {
-            return "ValueResponse " + of(response.entry());
-        } else if (message instanceof CommonMessage.Forward forward) {
-            return "Forward " + text(forward.payload());
-        } else if (message instanceof EngineMessage.Transfer transfer) {
-            return "Transfer " + transfer.ballot() + ", log ends at " + transfer.lastSlot();
-        } else if (message instanceof EpochMessage.Sealed sealed) {
-            return "Sealed, epoch " + sealed.config().epoch() + " begins after "
-                    + sealed.config().startsAfter();
-        } else if (message instanceof CommonMessage.AdminRequest) {
-            return "AdminRequest";
-        } else if (message instanceof EpochMessage.AdminReply reply) {
-            return "AdminReply " + reply.outcome().verdict();
-        }
-        return message.toString();
+        return switch (message) {
+            case EngineMessage.Probe probe -> "Probe, chosen up to " + probe.chosenUpTo() + end(probe.last());
+            case EngineMessage.ProbeReply reply -> "ProbeReply " + (reply.ok() ? "yes" : "no");
+            case PaxosMessage.Prepare prepare -> "Prepare " + prepare.ballot() + " from slot " + prepare.fromSlot();
+            case PaxosMessage.Reject reject -> "Reject " + reject.ballot() + ", promised " + reject.promised();
+            case RaftMessage.RequestVote request -> "RequestVote " + request.ballot() + end(request.last());
+            case RaftMessage.VoteReply reply ->
+                "VoteReply " + reply.ballot() + (reply.granted() ? " granted" : " refused, in " + reply.promised());
+            case RaftMessage.AppendReply reply ->
+                "AppendReply " + reply.ballot()
+                        + (reply.matched()
+                                ? " durable up to " + reply.ackUpTo()
+                                : " no match, in " + reply.promised() + ", perhaps up to " + reply.receivedUpTo());
+            case EpochMessage.LearnRequest request ->
+                "LearnRequest from " + request.fromSlot() + " to " + request.toSlot();
+            case EngineMessage.ValueRequest request ->
+                "ValueRequest slot " + request.slot() + " of " + request.ballot();
+            case EngineMessage.ValueResponse response -> "ValueResponse " + of(response.entry());
+            case CommonMessage.Forward forward -> "Forward " + text(forward.payload());
+            case EngineMessage.Transfer transfer ->
+                "Transfer " + transfer.ballot() + ", log ends at " + transfer.lastSlot();
+            case EpochMessage.Sealed sealed ->
+                "Sealed, epoch " + sealed.config().epoch() + " begins after "
+                        + sealed.config().startsAfter();
+            case CommonMessage.AdminRequest _ -> "AdminRequest";
+            case EpochMessage.AdminReply reply ->
+                "AdminReply " + reply.outcome().verdict();
+            default -> message.toString();
+        };
     }
 
     private static String end(Position last) {
@@ -106,16 +97,13 @@ public final class Wording {
 
     /** A log record. */
     public static String of(LogRecord record) {
-        if (record instanceof LogRecord.Promised promised) {
-            return "promise " + promised.ballot();
-        } else if (record instanceof LogRecord.Accepted accepted) {
-            return "vote " + of(accepted.entry());
-        } else if (record instanceof LogRecord.Chosen chosen) {
-            return "chosen " + of(chosen.entry());
-        } else if (record instanceof LogRecord.Truncated truncated) {
-            return "end of log at " + truncated.slot();
-        }
-        return "epoch " + record.epoch();
+        return switch (record) {
+            case LogRecord.Promised promised -> "promise " + promised.ballot();
+            case LogRecord.Accepted accepted -> "vote " + of(accepted.entry());
+            case LogRecord.Chosen chosen -> "chosen " + of(chosen.entry());
+            case LogRecord.Truncated truncated -> "end of log at " + truncated.slot();
+            default -> "epoch " + record.epoch();
+        };
     }
 
     /** A vote. */

@@ -19,20 +19,18 @@ final class ReplicaReads {
 
     /** See {@link Replica#position}. */
     CompletableFuture<ReadPermit> position(ReadLevel level, Duration timeout) {
-        if (level instanceof ReadLevel.Lease) {
-            return underLease(timeout);
-        } else if (level instanceof ReadLevel.Quorum) {
-            return ask(PendingReads.Ask.QUORUM, timeout).thenApply(this::lasting);
-        } else if (level instanceof ReadLevel.Bounded bounded) {
-            return local.needsConfirmation(bounded.staleness())
-                    ? confirmed(bounded.staleness(), timeout)
-                    : bounded(bounded.staleness());
-        } else if (level instanceof ReadLevel.AtLeast atLeast) {
-            return awaitApplied(atLeast.slot(), timeout).thenApply(this::lasting);
-        } else if (level instanceof ReadLevel.Stale) {
-            return stale();
-        }
-        return readIndex(timeout).thenApply(this::lasting);
+        return switch (level) {
+            case ReadLevel.Lease _ -> underLease(timeout);
+            case ReadLevel.Quorum _ -> ask(PendingReads.Ask.QUORUM, timeout).thenApply(this::lasting);
+            case ReadLevel.Bounded bounded ->
+                local.needsConfirmation(bounded.staleness())
+                        ? confirmed(bounded.staleness(), timeout)
+                        : bounded(bounded.staleness());
+            case ReadLevel.AtLeast atLeast ->
+                awaitApplied(atLeast.slot(), timeout).thenApply(this::lasting);
+            case ReadLevel.Stale _ -> stale();
+            case ReadLevel.Linearizable _ -> readIndex(timeout).thenApply(this::lasting);
+        };
     }
 
     /** A permit that holds unless the state turns out to be wrong. */

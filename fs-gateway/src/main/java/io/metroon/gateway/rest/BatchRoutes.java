@@ -279,32 +279,39 @@ final class BatchRoutes {
     }
 
     private static void writeSuccess(JsonGenerator json, Reply reply) throws IOException {
-        if (reply instanceof Reply.Stated stated) {
-            json.writeNumberField("status", stated.created() ? Response.CREATED : Response.OK);
-            json.writeFieldName("stat");
-            StatJson.write(json, stated.stat());
-        } else if (reply instanceof Reply.Listed page) {
-            json.writeNumberField("status", Response.OK);
-            json.writeFieldName("list");
-            ListJson.write(json, page);
-        } else if (reply instanceof Reply.Content content) {
-            json.writeNumberField("status", Response.OK);
-            json.writeFieldName("stat");
-            StatJson.write(json, content.stat());
-            json.writeStringField("content", StatJson.base64(content.bytes()));
-        } else if (reply instanceof Reply.Range range) {
-            json.writeNumberField("status", Response.OK);
-            ContentRoutes.writeRanges(json, range);
-        } else if (reply instanceof Reply.Leases lease) {
-            json.writeNumberField("status", Response.OK);
-            json.writeFieldName("lease");
-            LeaseRoutes.write(json, LeaseRoutes.only(lease));
-        } else if (reply instanceof Reply.Conflict conflict && conflict.lock() != null) {
-            json.writeNumberField("status", Response.OK);
-            json.writeFieldName("conflict");
-            LeaseRoutes.write(json, conflict.lock());
-        } else {
-            json.writeNumberField("status", Response.NO_CONTENT);
+        switch (reply) {
+            case Reply.Stated stated -> {
+                json.writeNumberField("status", stated.created() ? Response.CREATED : Response.OK);
+                json.writeFieldName("stat");
+                StatJson.write(json, stated.stat());
+            }
+            case Reply.Listed page -> {
+                json.writeNumberField("status", Response.OK);
+                json.writeFieldName("list");
+                ListJson.write(json, page);
+            }
+            case Reply.Content content -> {
+                json.writeNumberField("status", Response.OK);
+                json.writeFieldName("stat");
+                StatJson.write(json, content.stat());
+                json.writeStringField("content", StatJson.base64(content.bytes()));
+            }
+            case Reply.Range range -> {
+                json.writeNumberField("status", Response.OK);
+                ContentRoutes.writeRanges(json, range);
+            }
+            case Reply.Leases lease -> {
+                json.writeNumberField("status", Response.OK);
+                json.writeFieldName("lease");
+                LeaseRoutes.write(json, LeaseRoutes.only(lease));
+            }
+            case Reply.Conflict conflict
+            when conflict.lock() != null -> {
+                json.writeNumberField("status", Response.OK);
+                json.writeFieldName("conflict");
+                LeaseRoutes.write(json, conflict.lock());
+            }
+            default -> json.writeNumberField("status", Response.NO_CONTENT);
         }
     }
 }

@@ -15,7 +15,7 @@ final class AttributeOperations {
     // Value of a time that stays unchanged.
     private static final long UNCHANGED = -1;
     // Later times don't fit into 64 bits of nanoseconds.
-    private static final long MILLIS_MAX = TimeUnit.NANOSECONDS.toMillis(Long.MAX_VALUE);
+    private static final long MILLIS_MAX = Long.MAX_VALUE / TimeUnit.MILLISECONDS.toNanos(1);
 
     private AttributeOperations() {}
 

@@ -122,34 +122,31 @@ public record ChangeSummary(
         @Override
         public ChangeSummary handle(Command.Lease lease) {
             LeaseChange change = lease.change();
-            if (change instanceof LeaseChange.Open open) {
-                return on("open", open.path())
-                        .with("lease", open.handle().lease())
-                        .with("handle", open.handle().id());
-            } else if (change instanceof LeaseChange.Close close) {
-                return only("close")
-                        .with("lease", close.handle().lease())
-                        .with("handle", close.handle().id());
-            } else if (change instanceof LeaseChange.Lock lock) {
-                return only("lock-range")
-                        .with("lease", lock.handle().lease())
-                        .with("handle", lock.handle().id());
-            } else if (change instanceof LeaseChange.Wait wait) {
-                return only("wait-for-lock")
-                        .with("lease", wait.handle().lease())
-                        .with("handle", wait.handle().id());
-            } else if (change instanceof LeaseChange.Recover recover) {
-                return on("recover", recover.path());
-            } else if (change instanceof LeaseChange.Delegate delegate) {
-                return on("delegate", delegate.path());
-            } else if (change instanceof LeaseChange.Stamp stamp) {
-                return only("stamp").with("lease", stamp.lease());
-            } else if (change instanceof LeaseChange.Recall) {
-                return only("recall");
-            } else if (change instanceof LeaseChange.End end) {
-                return only("end-lease").with("lease", end.id());
-            }
-            return only(change instanceof LeaseChange.Acquire ? "acquire-lease" : "renew-lease");
+            return switch (change) {
+                case LeaseChange.Open open ->
+                    on("open", open.path())
+                            .with("lease", open.handle().lease())
+                            .with("handle", open.handle().id());
+                case LeaseChange.Close close ->
+                    only("close")
+                            .with("lease", close.handle().lease())
+                            .with("handle", close.handle().id());
+                case LeaseChange.Lock lock ->
+                    only("lock-range")
+                            .with("lease", lock.handle().lease())
+                            .with("handle", lock.handle().id());
+                case LeaseChange.Wait wait ->
+                    only("wait-for-lock")
+                            .with("lease", wait.handle().lease())
+                            .with("handle", wait.handle().id());
+                case LeaseChange.Recover recover -> on("recover", recover.path());
+                case LeaseChange.Delegate delegate -> on("delegate", delegate.path());
+                case LeaseChange.Stamp stamp -> only("stamp").with("lease", stamp.lease());
+                case LeaseChange.Recall _ -> only("recall");
+                case LeaseChange.End end -> only("end-lease").with("lease", end.id());
+                case LeaseChange.Acquire _ -> only("acquire-lease");
+                case LeaseChange.Renew _ -> only("renew-lease");
+            };
         }
 
         @Override

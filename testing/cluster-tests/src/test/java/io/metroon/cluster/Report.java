@@ -14,6 +14,7 @@ final class Report {
 
     private Report() {}
 
+    @SuppressWarnings("AnnotateFormatMethod") // this module lacks the annotation
     static void line(String format, Object... arguments) {
         String line = String.format(Locale.ROOT, format, arguments);
         System.out.println(line);

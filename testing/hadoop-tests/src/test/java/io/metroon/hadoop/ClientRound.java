@@ -185,8 +185,12 @@ final class ClientRound {
     private boolean isReadable(Path file, int length) throws IOException {
         try {
             return read(file).length == length;
-        } catch (EOFException beingCut) {
-            return false;
+        } catch (IOException failure) {
+            if (failure instanceof EOFException
+                    || String.valueOf(failure.getMessage()).endsWith("Premature EOF")) {
+                return false;
+            }
+            throw failure;
         }
     }
 

@@ -10,6 +10,7 @@ import org.apache.hadoop.fs.Path;
 import org.apache.hudi.common.model.HoodieLogFile;
 import org.apache.hudi.common.table.HoodieTableMetaClient;
 import org.apache.hudi.common.table.log.HoodieLogFormat;
+import org.apache.hudi.common.table.log.HoodieLogFormatWriter;
 import org.apache.hudi.common.table.log.block.HoodieCommandBlock;
 import org.apache.hudi.common.table.log.block.HoodieLogBlock;
 import org.apache.hudi.hadoop.fs.HadoopFSUtils;
@@ -44,10 +45,10 @@ class HudiTest {
         Path wrapped = HoodieWrapperFileSystem.convertToHoodiePath(data, settings);
         Trees.write(wrapped.getFileSystem(HadoopFSUtils.registerFileSystem(data, settings)), wrapped, "rows");
         HoodieLogFile log;
-        try (HoodieLogFormat.Writer writer = HoodieLogFormat.newWriterBuilder()
+        try (HoodieLogFormat.Writer writer = HoodieLogFormatWriter.builder()
                 .withStorage(storage)
-                .onParentPath(top)
-                .withFileId("f")
+                .withParentPath(top)
+                .withLogFileId("f")
                 .withFileExtension(".log")
                 .withInstantTime("1")
                 .build()) {

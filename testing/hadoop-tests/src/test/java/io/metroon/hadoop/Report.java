@@ -13,6 +13,7 @@ final class Report {
     private Report() {}
 
     /** A figure. */
+    @SuppressWarnings("AnnotateFormatMethod") // this module lacks the annotation
     static void line(String format, Object... arguments) {
         System.out.println(String.format(Locale.ROOT, format, arguments));
     }

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -381,14 +382,11 @@ final class ExportRun implements AutoCloseable {
 
     private @Nullable Void failed(MetroonPath path, Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-        if (cause instanceof RefusedException refused) {
-            tally.fail(path + ": " + ErrorReporter.sentence(refused));
-        } else if (cause instanceof UncheckedIOException && cause.getCause() instanceof IOException unwritable) {
-            fail(unwritable);
-        } else if (cause instanceof MetroonException unavailable) {
-            fatal.set(unavailable);
-        } else {
-            fatal.set(new IllegalStateException(cause));
+        switch (cause) {
+            case RefusedException refused -> tally.fail(path + ": " + ErrorReporter.sentence(refused));
+            case UncheckedIOException unwritable -> fail(Objects.requireNonNull(unwritable.getCause()));
+            case MetroonException unavailable -> fatal.set(unavailable);
+            case null, default -> fatal.set(new IllegalStateException(cause));
         }
         return null;
     }

@@ -116,21 +116,27 @@ public final class Feed implements Runnable {
                 Signal signal = late
                         ? inbox.signals.poll(deadline - cache.clock.nanos(), TimeUnit.NANOSECONDS)
                         : inbox.signals.take();
-                if (signal == null) {
-                    cache.following(false);
-                    late = false;
-                } else if (signal instanceof Broken) {
-                    deadline = late ? deadline : cache.clock.nanos() + GRACE.toNanos();
-                    late = true;
-                } else if (signal instanceof Event next) {
-                    take(next);
-                    late &= !(next.event instanceof WatchEvent.Progress);
-                    inbox.done(next.event);
-                } else if (signal instanceof Failed failed) {
-                    failures.accept("watching " + path + " (nothing is cached meanwhile)", failed.cause);
-                    return true;
-                } else {
-                    return false;
+                switch (signal) {
+                    case Broken _ -> {
+                        deadline = late ? deadline : cache.clock.nanos() + GRACE.toNanos();
+                        late = true;
+                    }
+                    case Event next -> {
+                        take(next);
+                        late &= !(next.event instanceof WatchEvent.Progress);
+                        inbox.done(next.event);
+                    }
+                    case Failed failed -> {
+                        failures.accept("watching " + path + " (nothing is cached meanwhile)", failed.cause);
+                        return true;
+                    }
+                    case null -> {
+                        cache.following(false);
+                        late = false;
+                    }
+                    case Closed _ -> {
+                        return false;
+                    }
                 }
             }
         } catch (RuntimeException unexpected) {

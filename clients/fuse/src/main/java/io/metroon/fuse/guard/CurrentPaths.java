@@ -310,7 +310,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
                 openDirectories.recount(end.node());
             }
 
-            /** The mode counts only for attributes in {@code user.}, and at each call, also through a descriptor. */
+            // The mode counts only for attributes in {@code user.}, and at each call, also through a descriptor.
             private End end(long node, byte[] name, int rights) {
                 return new End(cache.node(node), Octets.of(name).toString().startsWith("user.") ? rights : 0);
             }

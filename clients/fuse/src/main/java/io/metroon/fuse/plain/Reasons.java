@@ -25,7 +25,7 @@ public record Reasons(Cache cache, Remote remote, Delegated delegated, Freshness
                 return node.isLive() && freshness.isRecent() && cache.isPlaced(node);
             }
 
-            /** Reads one outdated directory again, for which only a kernel that checks rights would ask. */
+            // Reads one outdated directory again, for which only a kernel that checks rights would ask.
             @Override
             public boolean areRightsFed() {
                 Node outdated = cache.outdatedAbove(node);

@@ -41,6 +41,7 @@ import java.util.function.Supplier;
  *
  * <p>A mount that answers changes before they are stored overrides the reads, to put them behind those changes.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public class Remote implements Feed.OwnChanges {
     private static final Duration FEED_WAIT = Duration.ofSeconds(5);
     private static final int MOVES_MAX = 64;

@@ -151,15 +151,15 @@ class SessionTest {
     }
 
     private static String text(Object value) {
-        if (value instanceof byte[] bytes) {
-            return new String(bytes, StandardCharsets.UTF_8);
-        } else if (value instanceof ByteBuffer buffer) {
-            return StandardCharsets.UTF_8.decode(buffer).toString();
-        } else if (value instanceof NewName name) {
-            return text(name.name()) + " " + Integer.toOctalString(name.mode()) + " "
-                    + Integer.toOctalString(name.umask());
-        }
-        return value instanceof Caller caller ? "pid=" + caller.pid() : Objects.toString(value);
+        return switch (value) {
+            case byte[] bytes -> new String(bytes, StandardCharsets.UTF_8);
+            case ByteBuffer buffer -> StandardCharsets.UTF_8.decode(buffer).toString();
+            case NewName name ->
+                text(name.name()) + " " + Integer.toOctalString(name.mode()) + " "
+                        + Integer.toOctalString(name.umask());
+            case Caller caller -> "pid=" + caller.pid();
+            case null, default -> Objects.toString(value);
+        };
     }
 
     private static String hex(ByteBuffer reply) {

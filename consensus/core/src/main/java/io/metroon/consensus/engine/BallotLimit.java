@@ -50,33 +50,28 @@ final class BallotLimit {
     }
 
     private static long highestRoundIn(Message message) {
-        if (message instanceof PaxosMessage.Accept accept) {
-            return with(accept.ballot(), accept.entries());
-        } else if (message instanceof RaftMessage.AppendEntries append) {
-            return with(append.ballot(), append.entries());
-        } else if (message instanceof EpochMessage.LearnResponse response) {
-            return with(Ballot.NONE, response.entries());
-        } else if (message instanceof EngineMessage.ValueResponse response) {
-            return response.entry().ballot().round();
-        } else if (message instanceof PaxosMessage.Promise promise) {
-            return promise.votes().stream()
-                    .map(Vote::ballot)
-                    .mapToLong(Ballot::round)
-                    .reduce(promise.ballot().round(), Math::max);
-        } else if (message instanceof EngineMessage.ProbeReply reply) {
-            return reply.promised().round();
-        } else if (message instanceof PaxosMessage.Reject reject) {
-            return Math.max(reject.ballot().round(), reject.promised().round());
-        } else if (message instanceof RaftMessage.VoteReply reply) {
-            return Math.max(reply.ballot().round(), reply.promised().round());
-        } else if (message instanceof RaftMessage.AppendReply reply) {
-            return Math.max(reply.ballot().round(), reply.promised().round());
-        } else if (message instanceof PaxosMessage paxos) {
-            return paxos.ballot().round();
-        } else if (message instanceof RaftMessage raft) {
-            return raft.ballot().round();
-        }
-        return 0;
+        return switch (message) {
+            case PaxosMessage.Accept accept -> with(accept.ballot(), accept.entries());
+            case RaftMessage.AppendEntries append -> with(append.ballot(), append.entries());
+            case EpochMessage.LearnResponse response -> with(Ballot.NONE, response.entries());
+            case EngineMessage.ValueResponse response ->
+                response.entry().ballot().round();
+            case PaxosMessage.Promise promise ->
+                promise.votes().stream()
+                        .map(Vote::ballot)
+                        .mapToLong(Ballot::round)
+                        .reduce(promise.ballot().round(), Math::max);
+            case EngineMessage.ProbeReply reply -> reply.promised().round();
+            case PaxosMessage.Reject reject ->
+                Math.max(reject.ballot().round(), reject.promised().round());
+            case RaftMessage.VoteReply reply ->
+                Math.max(reply.ballot().round(), reply.promised().round());
+            case RaftMessage.AppendReply reply ->
+                Math.max(reply.ballot().round(), reply.promised().round());
+            case PaxosMessage paxos -> paxos.ballot().round();
+            case RaftMessage raft -> raft.ballot().round();
+            default -> 0;
+        };
     }
 
     private static long with(Ballot ballot, List<Entry> entries) {

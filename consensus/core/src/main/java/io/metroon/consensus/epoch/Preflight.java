@@ -123,8 +123,8 @@ public record Preflight(EpochConfig current, EpochConfig next, ClusterProgress p
         return next.voters()
                 .filter(voter -> voter.mayLead() && hasCaughtUp(voter))
                 .max(Comparator.comparing((Member voter) -> voter.node() == presentLeader)
-                        .thenComparing(Member::priority)
-                        .thenComparing(Member::node))
+                        .thenComparingInt(Member::priority)
+                        .thenComparingInt(Member::node))
                 .map(Member::node)
                 .orElse(0);
     }

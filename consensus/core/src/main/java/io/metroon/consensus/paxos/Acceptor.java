@@ -20,6 +20,7 @@ import java.util.List;
  * <p>Invariants: {@code promised} never decreases; no vote has a ballot above it; the ballot of a slot's vote never
  * decreases; a message on which another node may rely is sent only when the record it depends on is durable.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class Acceptor {
     private final CoreContext context;
     private final PaxosRules rules;

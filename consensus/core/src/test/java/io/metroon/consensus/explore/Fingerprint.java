@@ -74,26 +74,18 @@ final class Fingerprint {
     }
 
     Fingerprint add(@Nullable Object value) {
-        if (value == null) {
-            return add(-1L);
-        } else if (value instanceof Number number) {
-            return add(number.longValue());
-        } else if (value instanceof Boolean truth) {
-            return add(truth ? 1L : 2L);
-        } else if (value instanceof Enum<?> constant) {
-            return add(constant.name());
-        } else if (value instanceof String text) {
-            return add(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
-        } else if (value instanceof byte[] bytes) {
-            return add(bytes);
-        } else if (value instanceof Optional<?> optional) {
-            return add(optional.orElse(null));
-        } else if (value instanceof Map<?, ?> map) {
-            return addMap(map);
-        } else if (value instanceof Collection<?> collection) {
-            return addCollection(collection);
-        }
-        return addObject(value);
+        return switch (value) {
+            case Number number -> add(number.longValue());
+            case Boolean truth -> add(truth ? 1L : 2L);
+            case Enum<?> constant -> add(constant.name());
+            case String text -> add(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
+            case byte[] bytes -> add(bytes);
+            case Optional<?> optional -> add(optional.orElse(null));
+            case Map<?, ?> map -> addMap(map);
+            case Collection<?> collection -> addCollection(collection);
+            case null -> add(-1L);
+            default -> addObject(value);
+        };
     }
 
     private Fingerprint add(byte[] bytes) {

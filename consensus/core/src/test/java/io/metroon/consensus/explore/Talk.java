@@ -71,13 +71,11 @@ final class Talk {
 
     /** The promise that the sender must remember from now on. */
     static Ballot binding(Message message) {
-        if (message instanceof PaxosMessage.Promise promise) {
-            return promise.ballot();
-        } else if (message instanceof PaxosMessage.Accepted accepted) {
-            return accepted.ballot();
-        } else if (message instanceof RaftMessage.VoteReply reply && reply.granted()) {
-            return reply.ballot();
-        }
-        return Ballot.NONE;
+        return switch (message) {
+            case PaxosMessage.Promise promise -> promise.ballot();
+            case PaxosMessage.Accepted accepted -> accepted.ballot();
+            case RaftMessage.VoteReply reply when reply.granted() -> reply.ballot();
+            default -> Ballot.NONE;
+        };
     }
 }

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /** Wrong rules, each with a scope in which the search must find a violation. */
-@SuppressWarnings("ImmutableEnumChecker") // Rules are stateless.
+@SuppressWarnings({"ImmutableEnumChecker", "ReferenceEquality"}) // Rules are stateless.; identity is meant
 enum WrongRule {
     /** Votes in a ballot below its promise. */
     ACCEPTS_BELOW_PROMISE(paxos(new PaxosRules() {

@@ -21,6 +21,7 @@ import org.slf4j.LoggerFactory;
  * <p>Frames wait in a queue bounded in bytes; a full queue drops new ones. A {@link LinkWriter} sends them. Frames for a
  * peer that is not connected are dropped, since they would be outdated later.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class PeerLink {
     private static final Logger LOG = LoggerFactory.getLogger(PeerLink.class);
     private static final int QUEUE_BYTES_MAX = 16 << 20;

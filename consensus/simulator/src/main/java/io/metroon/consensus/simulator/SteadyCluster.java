@@ -277,7 +277,7 @@ public final class SteadyCluster {
             places.add(node);
         }
         Integer leader = cluster.leader();
-        places.remove(leader);
+        places.remove(/* element */ leader);
         places.add(leader);
         return places;
     }

@@ -104,7 +104,7 @@ enum Mutant implements InjectedBug {
                     .map(report -> report.<Object>map(Vote::hash).orElse("none"))
                     .collect(Collectors.groupingBy(Function.identity(), Collectors.counting()));
             Comparator<Optional<Vote>> byCount = Comparator.comparingLong(
-                    report -> counts.get(report.<Object>map(Vote::hash).orElse("none")));
+                    report -> counts.getOrDefault(report.<Object>map(Vote::hash).orElse("none"), 0L));
             Optional<Vote> favourite = reports.stream().max(byCount).orElse(Optional.empty());
             return favourite.filter(Vote::hasValue).map(Choice::propose).orElse(Choice.NOTHING);
         }

@@ -36,28 +36,23 @@ record ArchivedEntry(long revision, long stampMillis, long digest, boolean execu
     }
 
     static List<Chunk> chunks(Command command) {
-        if (command instanceof Command.PutChunks put) {
-            return put.chunks();
-        } else if (command instanceof Command.StageChunks stage) {
-            return stage.chunks();
-        } else if (command instanceof Command.Write write && write.data() instanceof Command.Data.Chunks data) {
-            return data.chunks();
-        } else if (command instanceof Command.Content content && content.change() instanceof ContentChange.Pack pack) {
-            return List.of(pack.chunk());
-        } else if (command instanceof Command.Batch batch) {
-            return batch.items().stream()
-                    .flatMap(
-                            one -> one.operation() instanceof Command change ? chunks(change).stream() : Stream.empty())
-                    .toList();
-        } else if (command instanceof Command.OnObjects on && on.change() instanceof ObjectChange.Put put) {
-            return put.chunks();
-        } else if (command instanceof Command.As as) {
-            return chunks(as.command());
-        } else if (command instanceof Command.Guarded guarded) {
-            return chunks(guarded.command());
-        } else if (command instanceof Command.Transaction all) {
-            return all.commands().stream().flatMap(one -> chunks(one).stream()).toList();
-        }
-        return List.of();
+        return switch (command) {
+            case Command.PutChunks put -> put.chunks();
+            case Command.StageChunks stage -> stage.chunks();
+            case Command.Write write when write.data() instanceof Command.Data.Chunks data -> data.chunks();
+            case Command.Content content
+            when content.change() instanceof ContentChange.Pack pack -> List.of(pack.chunk());
+            case Command.Batch batch ->
+                batch.items().stream()
+                        .flatMap(one ->
+                                one.operation() instanceof Command change ? chunks(change).stream() : Stream.empty())
+                        .toList();
+            case Command.OnObjects on when on.change() instanceof ObjectChange.Put put -> put.chunks();
+            case Command.As as -> chunks(as.command());
+            case Command.Guarded guarded -> chunks(guarded.command());
+            case Command.Transaction all ->
+                all.commands().stream().flatMap(one -> chunks(one).stream()).toList();
+            default -> List.of();
+        };
     }
 }

@@ -30,6 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>An entry that ends the process, such as by using up the heap, can't be caught. The operator lists its revision in the system
  * property {@value #REFUSE}; it then counts as failed, and the same comparison finds a node that was left out. Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class FailedCommands {
     static final String REFUSE = "metroon.refuseRevisions";
     static final String TRACE = "metroon.logRevisions";

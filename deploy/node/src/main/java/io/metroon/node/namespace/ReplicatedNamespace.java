@@ -256,16 +256,14 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     /** The replica's read level for a read mode. */
     static ReadLevel level(ReadMode mode) {
-        if (mode instanceof ReadMode.Lease) {
-            return new ReadLevel.Lease();
-        } else if (mode instanceof ReadMode.Quorum) {
-            return new ReadLevel.Quorum();
-        } else if (mode instanceof ReadMode.Bounded bounded) {
-            return new ReadLevel.Bounded(bounded.staleness());
-        } else if (mode instanceof ReadMode.AtLeast atLeast) {
-            return new ReadLevel.AtLeast(atLeast.revision());
-        }
-        return mode instanceof ReadMode.Stale ? new ReadLevel.Stale() : ReadLevel.DEFAULT;
+        return switch (mode) {
+            case ReadMode.Lease _ -> new ReadLevel.Lease();
+            case ReadMode.Quorum _ -> new ReadLevel.Quorum();
+            case ReadMode.Bounded bounded -> new ReadLevel.Bounded(bounded.staleness());
+            case ReadMode.AtLeast atLeast -> new ReadLevel.AtLeast(atLeast.revision());
+            case ReadMode.Stale _ -> new ReadLevel.Stale();
+            case ReadMode.Linearizable _ -> ReadLevel.DEFAULT;
+        };
     }
 
     /**

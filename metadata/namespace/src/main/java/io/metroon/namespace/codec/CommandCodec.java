@@ -178,40 +178,26 @@ public final class CommandCodec {
             message.setKey(key(item.key(), level));
         }
         Operation operation = item.operation();
-        if (operation instanceof Command.Create create) {
-            message.setCreate(OperationMessages.create(create));
-        } else if (operation instanceof Command.PutContent putContent) {
-            message.setPutContent(OperationMessages.putContent(putContent));
-        } else if (operation instanceof Command.SetAttributes setAttributes) {
-            message.setSetAttributes(OperationMessages.setAttributes(setAttributes));
-        } else if (operation instanceof Command.Delete delete) {
-            message.setDelete(OperationMessages.delete(delete));
-        } else if (operation instanceof Command.Rename rename) {
-            message.setRename(OperationMessages.rename(rename));
-        } else if (operation instanceof Command.Copy copy) {
-            message.setCopy(OperationMessages.copy(copy));
-        } else if (operation instanceof Command.Link link) {
-            message.setLink(OperationMessages.link(link));
-        } else if (operation instanceof Command.Write write) {
-            message.setWrite(OperationMessages.write(write));
-        } else if (operation instanceof Command.Lease lease) {
-            message.setLease(LeaseMessages.change(lease.change()));
-        } else if (operation instanceof Command.OnObjects objects) {
-            message.setObjects(ObjectMessages.command(objects));
-        } else if (operation instanceof Query.GetRange range) {
-            message.setGetRange(OperationMessages.getRange(range));
-        } else if (operation instanceof Query.GetConflict conflict) {
-            message.setGetConflict(LeaseMessages.lock(conflict.handle(), conflict.lock()));
-        } else if (operation instanceof Query.GetLease lease) {
-            message.setGetLease(lease.id());
-        } else if (operation instanceof Query.GetWriter writer) {
-            message.setGetWriter(OperationMessages.path(writer.path()));
-        } else if (operation instanceof Query.GetStat getStat) {
-            message.setGetStat(OperationMessages.getStat(getStat));
-        } else if (operation instanceof Query.GetPage getPage) {
-            message.setGetPage(OperationMessages.getPage(getPage));
-        } else {
-            message.setGetContent(OperationMessages.getContent((Query.GetContent) operation));
+        switch (operation) {
+            case Command.Create create -> message.setCreate(OperationMessages.create(create));
+            case Command.PutContent putContent -> message.setPutContent(OperationMessages.putContent(putContent));
+            case Command.SetAttributes setAttributes ->
+                message.setSetAttributes(OperationMessages.setAttributes(setAttributes));
+            case Command.Delete delete -> message.setDelete(OperationMessages.delete(delete));
+            case Command.Rename rename -> message.setRename(OperationMessages.rename(rename));
+            case Command.Copy copy -> message.setCopy(OperationMessages.copy(copy));
+            case Command.Link link -> message.setLink(OperationMessages.link(link));
+            case Command.Write write -> message.setWrite(OperationMessages.write(write));
+            case Command.Lease lease -> message.setLease(LeaseMessages.change(lease.change()));
+            case Command.OnObjects objects -> message.setObjects(ObjectMessages.command(objects));
+            case Query.GetRange range -> message.setGetRange(OperationMessages.getRange(range));
+            case Query.GetConflict conflict ->
+                message.setGetConflict(LeaseMessages.lock(conflict.handle(), conflict.lock()));
+            case Query.GetLease lease -> message.setGetLease(lease.id());
+            case Query.GetWriter writer -> message.setGetWriter(OperationMessages.path(writer.path()));
+            case Query.GetStat getStat -> message.setGetStat(OperationMessages.getStat(getStat));
+            case Query.GetPage getPage -> message.setGetPage(OperationMessages.getPage(getPage));
+            case Query.GetContent getContent -> message.setGetContent(OperationMessages.getContent(getContent));
         }
         return message.build();
     }

@@ -17,37 +17,31 @@ final class LeaseMessages {
 
     static LeaseMessage change(LeaseChange change) {
         LeaseMessage.Builder message = LeaseMessage.newBuilder();
-        if (change instanceof LeaseChange.Acquire acquire) {
-            message.setAcquire(acquire.label());
-        } else if (change instanceof LeaseChange.Renew renew) {
-            message.setRenew(renew.id());
-        } else if (change instanceof LeaseChange.End end) {
-            message.setEnd(end.id());
-        } else if (change instanceof LeaseChange.Open open) {
-            message.setOpen(open(open));
-        } else if (change instanceof LeaseChange.Recover recover) {
-            message.setRecover(OperationMessages.path(recover.path()));
-        } else if (change instanceof LeaseChange.Delegate delegate) {
-            message.setDelegate(DelegateMessage.newBuilder()
-                    .setPath(OperationMessages.path(delegate.path()))
-                    .setLabel(delegate.label())
-                    .setWide(delegate.wide())
-                    .setReadOnly(delegate.readOnly())
-                    .setFiles(delegate.files()));
-        } else if (change instanceof LeaseChange.Stamp stamp) {
-            message.setStamp(StampMessage.newBuilder()
-                    .setLease(stamp.lease())
-                    .setInode(stamp.inode())
-                    .setTimeNanos(stamp.timeNanos()));
-        } else if (change instanceof LeaseChange.Recall recall) {
-            message.setRecall(
-                    RecallMessage.newBuilder().setDirectory(recall.directory()).setDepth(recall.depth()));
-        } else if (change instanceof LeaseChange.Lock lock) {
-            message.setLock(lock(lock.handle(), lock.lock()));
-        } else if (change instanceof LeaseChange.Wait wait) {
-            message.setWait(lock(wait.handle(), wait.lock()));
-        } else {
-            message.setClose(OperationMessages.handle(((LeaseChange.Close) change).handle()));
+        switch (change) {
+            case LeaseChange.Acquire acquire -> message.setAcquire(acquire.label());
+            case LeaseChange.Renew renew -> message.setRenew(renew.id());
+            case LeaseChange.End end -> message.setEnd(end.id());
+            case LeaseChange.Open open -> message.setOpen(open(open));
+            case LeaseChange.Recover recover -> message.setRecover(OperationMessages.path(recover.path()));
+            case LeaseChange.Delegate delegate ->
+                message.setDelegate(DelegateMessage.newBuilder()
+                        .setPath(OperationMessages.path(delegate.path()))
+                        .setLabel(delegate.label())
+                        .setWide(delegate.wide())
+                        .setReadOnly(delegate.readOnly())
+                        .setFiles(delegate.files()));
+            case LeaseChange.Stamp stamp ->
+                message.setStamp(StampMessage.newBuilder()
+                        .setLease(stamp.lease())
+                        .setInode(stamp.inode())
+                        .setTimeNanos(stamp.timeNanos()));
+            case LeaseChange.Recall recall ->
+                message.setRecall(RecallMessage.newBuilder()
+                        .setDirectory(recall.directory())
+                        .setDepth(recall.depth()));
+            case LeaseChange.Lock lock -> message.setLock(lock(lock.handle(), lock.lock()));
+            case LeaseChange.Wait wait -> message.setWait(lock(wait.handle(), wait.lock()));
+            case LeaseChange.Close close -> message.setClose(OperationMessages.handle(close.handle()));
         }
         return message.build();
     }

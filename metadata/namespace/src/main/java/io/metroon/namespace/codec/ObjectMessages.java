@@ -57,46 +57,43 @@ final class ObjectMessages {
         if (change instanceof ObjectChange.OfKey one) {
             message.setKey(key(one.key()));
         }
-        if (change instanceof ObjectChange.Put put) {
-            message.setInfo(info(put.info()))
-                    .setPut(PutObjectMessage.newBuilder()
-                            .setBytes(UnsafeByteOperations.unsafeWrap(put.bytes()))
-                            .setChunks(
-                                    OperationMessages.stageChunks(new Command.StageChunks(put.staged(), put.chunks())))
-                            .setMatch(match(put.match())));
-        } else if (change instanceof ObjectChange.Copy copy) {
-            message.setCopy(CopyObjectMessage.newBuilder()
-                    .setSource(key(copy.source()))
-                    .setLabels(labels(copy.labels()))
-                    .setOfSource(match(copy.ofSource()))
-                    .setMatch(match(copy.match())));
-            if (copy.headers() != null) {
-                message.setInfo(info(ObjectInfo.NONE.with(copy.headers())));
+        switch (change) {
+            case ObjectChange.Put put ->
+                message.setInfo(info(put.info()))
+                        .setPut(PutObjectMessage.newBuilder()
+                                .setBytes(UnsafeByteOperations.unsafeWrap(put.bytes()))
+                                .setChunks(OperationMessages.stageChunks(
+                                        new Command.StageChunks(put.staged(), put.chunks())))
+                                .setMatch(match(put.match())));
+            case ObjectChange.Copy copy -> {
+                message.setCopy(CopyObjectMessage.newBuilder()
+                        .setSource(key(copy.source()))
+                        .setLabels(labels(copy.labels()))
+                        .setOfSource(match(copy.ofSource()))
+                        .setMatch(match(copy.match())));
+                if (copy.headers() != null) {
+                    message.setInfo(info(ObjectInfo.NONE.with(copy.headers())));
+                }
             }
-        } else if (change instanceof ObjectChange.Delete delete) {
-            message.setDelete(match(delete.match())).setOverrides(delete.overrides());
-        } else if (change instanceof ObjectChange.Lock lock) {
-            message.setLock(lock.lock().text()).setOverrides(lock.overrides());
-        } else if (change instanceof ObjectChange.ExpireVersion expire) {
-            message.setExpireVersion(ExpireVersionMessage.newBuilder()
-                    .setRules(expire.rules())
-                    .setSeen(expire.seen())
-                    .setRank(expire.rank()));
-        } else if (change instanceof ObjectChange.Begin begin) {
-            message.setBegin(begin.drawn()).setInfo(info(ObjectInfo.NONE.with(begin.headers())));
-        } else if (change instanceof ObjectChange.Label label) {
-            message.setLabel(labels(label.labels()));
-        } else if (change instanceof ObjectChange.Configure configure) {
-            message.setConfigure(configure(configure));
-        } else if (change instanceof ObjectChange.Expire expire) {
-            message.setExpire(ExpireObjectMessage.newBuilder()
-                    .setRules(expire.rules())
-                    .setSeen(expire.seen())
-                    .setMtimeNanos(expire.mtimeNanos()));
-        } else if (change instanceof ObjectChange.Abort abort) {
-            message.setAbort(OperationMessages.path(abort.path()));
-        } else {
-            message.setDeleteBucket(OperationMessages.path(((ObjectChange.DeleteBucket) change).path()));
+            case ObjectChange.Delete delete ->
+                message.setDelete(match(delete.match())).setOverrides(delete.overrides());
+            case ObjectChange.Lock lock -> message.setLock(lock.lock().text()).setOverrides(lock.overrides());
+            case ObjectChange.ExpireVersion expire ->
+                message.setExpireVersion(ExpireVersionMessage.newBuilder()
+                        .setRules(expire.rules())
+                        .setSeen(expire.seen())
+                        .setRank(expire.rank()));
+            case ObjectChange.Begin begin ->
+                message.setBegin(begin.drawn()).setInfo(info(ObjectInfo.NONE.with(begin.headers())));
+            case ObjectChange.Label label -> message.setLabel(labels(label.labels()));
+            case ObjectChange.Configure configure -> message.setConfigure(configure(configure));
+            case ObjectChange.Expire expire ->
+                message.setExpire(ExpireObjectMessage.newBuilder()
+                        .setRules(expire.rules())
+                        .setSeen(expire.seen())
+                        .setMtimeNanos(expire.mtimeNanos()));
+            case ObjectChange.Abort abort -> message.setAbort(OperationMessages.path(abort.path()));
+            case ObjectChange.DeleteBucket delete -> message.setDeleteBucket(OperationMessages.path(delete.path()));
         }
         return message;
     }

@@ -143,53 +143,47 @@ public final class ReplyCodec {
     }
 
     private static void write(ByteWriter bytes, Reply reply, int level) {
-        if (reply instanceof Refusal refusal) {
-            writeRefusal(bytes, refusal, level);
-        } else if (reply instanceof Reply.Stated stated) {
-            writeStat(bytes.int8(STATED).bool(stated.created()), stated.stat());
-        } else if (reply instanceof Reply.Done) {
-            bytes.int8(DONE);
-        } else if (reply instanceof Reply.Listed listed) {
-            writeListed(bytes.int8(LISTED), listed);
-        } else if (reply instanceof Reply.Content content) {
-            writeStat(bytes.int8(CONTENT).bytes(content.bytes()), content.stat());
-        } else if (reply instanceof Reply.Locked locked) {
-            writeLocked(bytes.int8(LOCKED), locked);
-        } else if (reply instanceof Reply.Chunked chunked) {
-            writeStat(bytes.int8(CHUNKED).int64(chunked.number()), chunked.stat());
-        } else if (reply instanceof Reply.Stepped stepped) {
-            stepped.step().write(bytes.int8(STEPPED));
-        } else if (reply instanceof Reply.Staged staged) {
-            bytes.int8(STAGED)
-                    .int64(staged.upload().deadlineMillis())
-                    .int64(staged.upload().number());
-        } else if (reply instanceof Reply.Range range) {
-            writeStat(bytes.int8(RANGE), range.stat());
-            bytes.int32(range.extent().pieces().size());
-            range.extent().pieces().forEach(piece -> piece.write(bytes));
-            bytes.int64(range.extent().end());
-        } else if (reply instanceof Reply.Leases leases) {
-            // Only commands and the operations of batches have stored replies, and theirs have one lease.
-            Lease lease = leases.leases().get(0);
-            Lease.Delegation held = lease.delegation();
-            bytes.int8(held == null ? LEASE : DELEGATION)
-                    .int64(lease.id())
-                    .string(lease.user())
-                    .string(lease.label())
-                    .int64(lease.handles())
-                    .int64(lease.remainingMillis());
-            if (held != null) {
-                bytes.bool(held.recalled()).int64(held.nextInode()).int64(held.endInode());
+        switch (reply) {
+            case Refusal refusal -> writeRefusal(bytes, refusal, level);
+            case Reply.Stated stated -> writeStat(bytes.int8(STATED).bool(stated.created()), stated.stat());
+            case Reply.Done _ -> bytes.int8(DONE);
+            case Reply.Listed listed -> writeListed(bytes.int8(LISTED), listed);
+            case Reply.Content content -> writeStat(bytes.int8(CONTENT).bytes(content.bytes()), content.stat());
+            case Reply.Locked locked -> writeLocked(bytes.int8(LOCKED), locked);
+            case Reply.Chunked chunked -> writeStat(bytes.int8(CHUNKED).int64(chunked.number()), chunked.stat());
+            case Reply.Stepped stepped -> stepped.step().write(bytes.int8(STEPPED));
+            case Reply.Staged staged ->
+                bytes.int8(STAGED)
+                        .int64(staged.upload().deadlineMillis())
+                        .int64(staged.upload().number());
+            case Reply.Range range -> {
+                writeStat(bytes.int8(RANGE), range.stat());
+                bytes.int32(range.extent().pieces().size());
+                range.extent().pieces().forEach(piece -> piece.write(bytes));
+                bytes.int64(range.extent().end());
             }
-        } else if (reply instanceof Reply.Conflict conflict) {
-            bytes.int8(CONFLICT).bool(conflict.lock() != null);
-            if (conflict.lock() != null) {
-                conflict.lock().write(bytes);
+            case Reply.Leases leases -> {
+                // Only commands and the operations of batches have stored replies, and theirs have one lease.
+                Lease lease = leases.leases().get(0);
+                Lease.Delegation held = lease.delegation();
+                bytes.int8(held == null ? LEASE : DELEGATION)
+                        .int64(lease.id())
+                        .string(lease.user())
+                        .string(lease.label())
+                        .int64(lease.handles())
+                        .int64(lease.remainingMillis());
+                if (held != null) {
+                    bytes.bool(held.recalled()).int64(held.nextInode()).int64(held.endInode());
+                }
             }
-        } else if (reply instanceof Reply.Snapshots snapshots) {
-            writeSnapshots(bytes, snapshots);
-        } else {
-            writeResults(bytes.int8(RESULTS), (Reply.Results) reply, level);
+            case Reply.Conflict conflict -> {
+                bytes.int8(CONFLICT).bool(conflict.lock() != null);
+                if (conflict.lock() != null) {
+                    conflict.lock().write(bytes);
+                }
+            }
+            case Reply.Snapshots snapshots -> writeSnapshots(bytes, snapshots);
+            default -> writeResults(bytes.int8(RESULTS), (Reply.Results) reply, level);
         }
     }
 

@@ -20,24 +20,22 @@ public record ReadersLeases(View view) {
     }
 
     private boolean allow(LeaseChange change) {
-        if (change instanceof LeaseChange.Renew renew) {
-            return isReaders(renew.id());
-        } else if (change instanceof LeaseChange.End end) {
-            return isReaders(end.id());
-        } else if (change instanceof LeaseChange.Close close) {
-            return isReaders(close.handle().lease());
-        } else if (change instanceof LeaseChange.Lock lock) {
-            return lock.lock().type() != RangeLock.Type.EXCLUSIVE
-                    && isReaders(lock.handle().lease());
-        } else if (change instanceof LeaseChange.Wait wait) {
-            return allow(new LeaseChange.Lock(wait.handle(), wait.lock()));
-        } else if (change instanceof LeaseChange.Open open) {
-            return open.access() == LeaseChange.Access.READ
-                    && open.create() == null
-                    && !open.truncate()
-                    && isReaders(open.handle().lease());
-        }
-        return change instanceof LeaseChange.Acquire;
+        return switch (change) {
+            case LeaseChange.Renew renew -> isReaders(renew.id());
+            case LeaseChange.End end -> isReaders(end.id());
+            case LeaseChange.Close close -> isReaders(close.handle().lease());
+            case LeaseChange.Lock lock ->
+                lock.lock().type() != RangeLock.Type.EXCLUSIVE
+                        && isReaders(lock.handle().lease());
+            case LeaseChange.Wait wait -> allow(new LeaseChange.Lock(wait.handle(), wait.lock()));
+            case LeaseChange.Open open ->
+                open.access() == LeaseChange.Access.READ
+                        && open.create() == null
+                        && !open.truncate()
+                        && isReaders(open.handle().lease());
+            case LeaseChange.Acquire _ -> true;
+            case LeaseChange.Recover _, LeaseChange.Delegate _, LeaseChange.Stamp _, LeaseChange.Recall _ -> false;
+        };
     }
 
     /** One that has ended passes, so that its client hears EFENCED. */

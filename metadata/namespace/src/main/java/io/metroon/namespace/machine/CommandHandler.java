@@ -350,18 +350,14 @@ final class CommandHandler implements Command.Handler<Reply> {
     @Override
     public Reply handle(Command.Snapshot command) {
         SnapshotChange change = command.change();
-        if (change instanceof SnapshotChange.Create create) {
-            return snapshots.handle(create);
-        } else if (change instanceof SnapshotChange.Alter alter) {
-            return snapshots.handle(alter);
-        } else if (change instanceof SnapshotChange.Delete delete) {
-            return snapshots.handle(delete);
-        } else if (change instanceof SnapshotChange.Schedule schedule) {
-            return snapshots.handle(schedule);
-        }
-        return change instanceof SnapshotChange.Rollback rollback
-                ? restores.handle(rollback)
-                : restores.handle((SnapshotChange.Restore) change);
+        return switch (change) {
+            case SnapshotChange.Create create -> snapshots.handle(create);
+            case SnapshotChange.Alter alter -> snapshots.handle(alter);
+            case SnapshotChange.Delete delete -> snapshots.handle(delete);
+            case SnapshotChange.Schedule schedule -> snapshots.handle(schedule);
+            case SnapshotChange.Rollback rollback -> restores.handle(rollback);
+            case SnapshotChange.Restore restore -> restores.handle(restore);
+        };
     }
 
     @Override

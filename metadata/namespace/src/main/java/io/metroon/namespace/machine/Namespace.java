@@ -251,14 +251,13 @@ public final class Namespace implements AutoCloseable {
      * {@link #hasUsers}.
      */
     private static boolean isHiddenUntilPublished(Command command) {
-        if (command instanceof Command.As as) {
-            return isHiddenUntilPublished(as.command());
-        } else if (command instanceof Command.Guarded guarded) {
-            return isHiddenUntilPublished(guarded.command());
-        } else if (command instanceof Command.Transaction transaction) {
-            return transaction.commands().stream().allMatch(Operation.class::isInstance);
-        }
-        return command instanceof Operation || command instanceof Command.Batch;
+        return switch (command) {
+            case Command.As as -> isHiddenUntilPublished(as.command());
+            case Command.Guarded guarded -> isHiddenUntilPublished(guarded.command());
+            case Command.Transaction transaction ->
+                transaction.commands().stream().allMatch(Operation.class::isInstance);
+            default -> command instanceof Operation || command instanceof Command.Batch;
+        };
     }
 
     /** Reads no row, so it works on a damaged disk too. */

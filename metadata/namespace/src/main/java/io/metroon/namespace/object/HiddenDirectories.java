@@ -28,6 +28,7 @@ import java.util.Map;
  * <p>Only the emptied directories have a mark, {@link DirectoryMarks#DELETED}. For those above, a search decides, which usually ends at the first entry. So no
  * stale mark can hide a file. A tree that is too large to search counts as visible. For one query or command.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class HiddenDirectories {
     private static final int ENTRIES_MAX = 100_000;
 

@@ -55,34 +55,39 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
     }
 
     private Reply handle(ObjectChange change) {
-        if (change instanceof ObjectChange.Put put) {
-            return handle(put);
-        } else if (change instanceof ObjectChange.Copy copy) {
-            return handle(copy);
-        } else if (change instanceof ObjectChange.Begin begin) {
-            return handle(begin);
-        } else if (change instanceof ObjectChange.Delete delete) {
-            VersionedKey versioned = open(delete.key());
-            if (versioned != null) {
-                return new VersionDeletes(tree, locks, deletes, history).delete(versioned, delete);
+        switch (change) {
+            case ObjectChange.Put put -> {
+                return handle(put);
             }
-            new ObjectDeletes(tree, locks, deletes).delete(delete.key(), delete.match());
-        } else if (change instanceof ObjectChange.ExpireVersion expire) {
-            new VersionDeletes(tree, locks, deletes, history).expire(open(expire.key()), expire);
-        } else if (change instanceof ObjectChange.Lock lock) {
-            return new ObjectLocks(tree, history.store()).change(open(lock.key()), lock);
-        } else if (change instanceof ObjectChange.Expire expire) {
-            new ObjectDeletes(tree, locks, deletes).expire(expire);
-        } else if (change instanceof ObjectChange.Label label) {
-            return handle(label);
-        } else if (change instanceof ObjectChange.Configure configure) {
-            new ObjectSettings(tree, locks).handle(configure);
-        } else if (change instanceof ObjectChange.Abort abort) {
-            uploads().abort(abort.path());
-        } else {
-            FilePath bucket = ((ObjectChange.DeleteBucket) change).path();
-            uploads().abortAllIn(bucket);
-            new ObjectDeletes(tree, locks, deletes).deleteBucket(bucket, history.store());
+            case ObjectChange.Copy copy -> {
+                return handle(copy);
+            }
+            case ObjectChange.Begin begin -> {
+                return handle(begin);
+            }
+            case ObjectChange.Delete delete -> {
+                VersionedKey versioned = open(delete.key());
+                if (versioned != null) {
+                    return new VersionDeletes(tree, locks, deletes, history).delete(versioned, delete);
+                }
+                new ObjectDeletes(tree, locks, deletes).delete(delete.key(), delete.match());
+            }
+            case ObjectChange.ExpireVersion expire ->
+                new VersionDeletes(tree, locks, deletes, history).expire(open(expire.key()), expire);
+            case ObjectChange.Lock lock -> {
+                return new ObjectLocks(tree, history.store()).change(open(lock.key()), lock);
+            }
+            case ObjectChange.Expire expire -> new ObjectDeletes(tree, locks, deletes).expire(expire);
+            case ObjectChange.Label label -> {
+                return handle(label);
+            }
+            case ObjectChange.Configure configure -> new ObjectSettings(tree, locks).handle(configure);
+            case ObjectChange.Abort abort -> uploads().abort(abort.path());
+            case ObjectChange.DeleteBucket delete -> {
+                FilePath bucket = delete.path();
+                uploads().abortAllIn(bucket);
+                new ObjectDeletes(tree, locks, deletes).deleteBucket(bucket, history.store());
+            }
         }
         return new Reply.Done();
     }

@@ -43,25 +43,25 @@ public record ObjectReader(VisibleTree tree, int level, KnownTops tops) {
     private static final int UPLOADS_MAX = 50_000;
 
     public Reply answer(ObjectQuery query) {
-        if (query instanceof ObjectQuery.Get get) {
-            return answer(get);
-        } else if (query instanceof ObjectQuery.Keys keys) {
-            requireLimit(keys.limit());
-            return answer(keys);
-        } else if (query instanceof ObjectQuery.Versions versions) {
-            return versions(versions.keys());
-        } else if (query instanceof ObjectQuery.Versioning) {
-            return versioning(query.path());
-        } else if (query instanceof ObjectQuery.Bucket bucket) {
-            return answer(bucket);
-        } else if (query instanceof ObjectQuery.Publisher wanted) {
-            tree.permissions().requireOperator();
-            return new Reply.ObjectPage(
-                    List.of(new ObjectEntry(
-                            wanted.key(), 0, 0, new PublicObjects(tree, level).requirePublisher(wanted), null)),
-                    null);
-        }
-        return query instanceof ObjectQuery.Uploads uploads ? answer(uploads) : answer((ObjectQuery.CheckPut) query);
+        return switch (query) {
+            case ObjectQuery.Get get -> answer(get);
+            case ObjectQuery.Keys keys -> {
+                requireLimit(keys.limit());
+                yield answer(keys);
+            }
+            case ObjectQuery.Versions versions -> versions(versions.keys());
+            case ObjectQuery.Versioning _ -> versioning(query.path());
+            case ObjectQuery.Bucket bucket -> answer(bucket);
+            case ObjectQuery.Publisher wanted -> {
+                tree.permissions().requireOperator();
+                yield new Reply.ObjectPage(
+                        List.of(new ObjectEntry(
+                                wanted.key(), 0, 0, new PublicObjects(tree, level).requirePublisher(wanted), null)),
+                        null);
+            }
+            case ObjectQuery.Uploads uploads -> answer(uploads);
+            case ObjectQuery.CheckPut check -> answer(check);
+        };
     }
 
     private PathWalk.Found find(FilePath path) {

@@ -17,6 +17,7 @@ import java.util.TreeMap;
  *
  * @param level the feature level in force
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 record ObjectTimes(TreeView tree, int level) {
     private boolean knowsArrivals() {
         return Feature.ARRIVAL_TIMES.isIn(level);

@@ -70,33 +70,31 @@ public record ContentHandler(Tree tree, LockRules locks) {
     }
 
     public Reply handle(ContentChange change) {
-        if (change instanceof ContentChange.Abandon abandon) {
-            requireItems(abandon.chunks());
-            abandon.chunks().forEach(chunk -> requireChunks(List.of(chunk), 1));
-            tree.extents().abandon(abandon.upload(), abandon.chunks());
-        } else if (change instanceof ContentChange.Collect collect) {
-            requireItems(collect.chunks());
-            tree.extents().collect(collect.chunks());
-        } else if (change instanceof ContentChange.Pack pack) {
-            requireRuns(pack);
-            tree.extents().pack(pack);
-        } else if (change instanceof ContentChange.Packed packed) {
-            requireItems(packed.contents());
-            Unpacked.remove(tree.rows(), packed);
-        } else if (change instanceof ContentChange.EndMove end) {
-            ChunkSpace.endMove(tree.rows(), end);
-        } else if (change instanceof ContentChange.DeclareLockBound bound) {
-            RetentionLocks.declareBound(tree.rows(), bound);
-        } else if (change instanceof ContentChange.BoundLocks bound) {
-            RetentionLocks.setBound(tree.rows(), bound.millis());
-        } else if (change instanceof ContentChange.SetKeys set) {
-            StoredKeys.set(tree.rows(), set);
-        } else if (change instanceof ContentChange.Declare declare) {
-            ChunkSpace.declare(tree.rows(), declare);
-        } else if (change instanceof ContentChange.UseArchive archive) {
-            ChunkSpace.useArchive(tree.rows(), archive);
-        } else {
-            ChunkSpace.use(tree.rows(), (ContentChange.UseBucket) change);
+        switch (change) {
+            case ContentChange.Abandon abandon -> {
+                requireItems(abandon.chunks());
+                abandon.chunks().forEach(chunk -> requireChunks(List.of(chunk), 1));
+                tree.extents().abandon(abandon.upload(), abandon.chunks());
+            }
+            case ContentChange.Collect collect -> {
+                requireItems(collect.chunks());
+                tree.extents().collect(collect.chunks());
+            }
+            case ContentChange.Pack pack -> {
+                requireRuns(pack);
+                tree.extents().pack(pack);
+            }
+            case ContentChange.Packed packed -> {
+                requireItems(packed.contents());
+                Unpacked.remove(tree.rows(), packed);
+            }
+            case ContentChange.EndMove end -> ChunkSpace.endMove(tree.rows(), end);
+            case ContentChange.DeclareLockBound bound -> RetentionLocks.declareBound(tree.rows(), bound);
+            case ContentChange.BoundLocks bound -> RetentionLocks.setBound(tree.rows(), bound.millis());
+            case ContentChange.SetKeys set -> StoredKeys.set(tree.rows(), set);
+            case ContentChange.Declare declare -> ChunkSpace.declare(tree.rows(), declare);
+            case ContentChange.UseArchive archive -> ChunkSpace.useArchive(tree.rows(), archive);
+            case ContentChange.UseBucket bucket -> ChunkSpace.use(tree.rows(), bucket);
         }
         return new Reply.Done();
     }

@@ -65,38 +65,49 @@ public final class LeaseHandler {
     }
 
     public Reply handle(LeaseChange change) {
-        if (change instanceof LeaseChange.Acquire acquire) {
-            return reply(acquire(acquire.label()));
-        } else if (change instanceof LeaseChange.Delegate delegate) {
-            LeaseRow lease = acquire(delegate.label());
-            delegations.grant(lease.id(), delegate, locks);
-            return reply(delegate.readOnly() ? renewed(lease) : lease);
-        } else if (change instanceof LeaseChange.Recall recall) {
-            for (long id : delegations.recall(recall)) {
-                if (tree.has(Feature.LAPSED_LEASES) && !tree.has(Feature.LASTING_DELEGATIONS) && leases.yields(id)) {
-                    leases.require(id).revoke(rows);
+        switch (change) {
+            case LeaseChange.Acquire acquire -> {
+                return reply(acquire(acquire.label()));
+            }
+            case LeaseChange.Delegate delegate -> {
+                LeaseRow lease = acquire(delegate.label());
+                delegations.grant(lease.id(), delegate, locks);
+                return reply(delegate.readOnly() ? renewed(lease) : lease);
+            }
+            case LeaseChange.Recall recall -> {
+                for (long id : delegations.recall(recall)) {
+                    if (tree.has(Feature.LAPSED_LEASES)
+                            && !tree.has(Feature.LASTING_DELEGATIONS)
+                            && leases.yields(id)) {
+                        leases.require(id).revoke(rows);
+                    }
                 }
             }
-        } else if (change instanceof LeaseChange.Stamp) {
-            throw Checks.invalid("stamps belong in a transaction that begins with one");
-        } else if (change instanceof LeaseChange.Renew renew) {
-            LeaseRow lease = own(renew.id());
-            return reply(delegations.renew(lease.id()) ? renewed(lease) : lease);
-        } else if (change instanceof LeaseChange.Open open) {
-            return open(open);
-        } else if (change instanceof LeaseChange.Recover recover) {
-            return recover(recover.path());
-        } else if (change instanceof LeaseChange.End end) {
-            end(mayEvict(end.id()) ? leases.require(end.id()) : own(end.id()));
-            closeEnded(end.id(), CLOSED_AT_ONCE);
-        } else if (change instanceof LeaseChange.Lock lock) {
-            lock(lock);
-        } else if (change instanceof LeaseChange.Wait wait) {
-            long inode = tree.permissions().requireHandle(wait.handle()).inode();
-            LockWaits.replace(rows, inode, new FileLocks.Held(wait.handle().lease(), wait.lock()), tree.clockMillis());
-        } else {
-            Anchor.Handle handle = ((LeaseChange.Close) change).handle();
-            close(handle, tree.permissions().requireHandle(handle));
+            case LeaseChange.Stamp _ -> throw Checks.invalid("stamps belong in a transaction that begins with one");
+            case LeaseChange.Renew renew -> {
+                LeaseRow lease = own(renew.id());
+                return reply(delegations.renew(lease.id()) ? renewed(lease) : lease);
+            }
+            case LeaseChange.Open open -> {
+                return open(open);
+            }
+            case LeaseChange.Recover recover -> {
+                return recover(recover.path());
+            }
+            case LeaseChange.End end -> {
+                end(mayEvict(end.id()) ? leases.require(end.id()) : own(end.id()));
+                closeEnded(end.id(), CLOSED_AT_ONCE);
+            }
+            case LeaseChange.Lock lock -> lock(lock);
+            case LeaseChange.Wait wait -> {
+                long inode = tree.permissions().requireHandle(wait.handle()).inode();
+                LockWaits.replace(
+                        rows, inode, new FileLocks.Held(wait.handle().lease(), wait.lock()), tree.clockMillis());
+            }
+            case LeaseChange.Close close -> {
+                Anchor.Handle handle = close.handle();
+                close(handle, tree.permissions().requireHandle(handle));
+            }
         }
         return new Reply.Done();
     }

@@ -58,54 +58,43 @@ public record QueryHandler(VisibleTree tree, long revision, long clockMillis, in
     }
 
     private Reply dispatch(Query query) {
-        if (query instanceof Query.GetStat stat) {
-            return handle(stat);
-        } else if (query instanceof Query.GetContent content) {
-            return handle(content);
-        } else if (query instanceof Query.GetRange range) {
-            return handle(range);
-        } else if (query instanceof Query.GetConflict wanted) {
-            long inode = tree.permissions().requireHandle(wanted.handle()).inode();
-            FileLocks locks = FileLocks.of(tree.view(), inode);
-            FileLocks.Held lock = new FileLocks.Held(wanted.handle().lease(), wanted.lock());
-            List<Long> lapsed =
-                    tree.has(Feature.LAPSED_LEASES) ? locks.yieldingTo(lock, new Leases(tree.view())) : List.of();
-            return new Reply.Conflict(locks.without(lapsed).conflict(lock));
-        } else if (query instanceof Query.GetLease asked) {
-            LeaseRow lease = new Leases(tree.view())
-                    .require(
-                            asked.id(),
-                            tree.permissions().user(),
-                            tree.permissions().scope());
-            return new Reply.Leases(
-                    List.of(new Delegations(tree.view()).shownToHolder(lease.at(clockMillis), tree)), false);
-        } else if (query instanceof Query.GetWriter writer) {
-            return handle(writer);
-        } else if (query instanceof Query.GetPage page) {
-            return handle(page);
-        } else if (query instanceof Query.CheckAccess check) {
-            return handle(check);
-        } else if (query instanceof Query.CheckCopy copy) {
-            return new CopyCheck(tree, copy).answer();
-        } else if (query instanceof Query.GetSuccessor successor) {
-            return handle(successor);
-        } else if (query instanceof Query.OnObjects objects) {
-            return objects.about() instanceof ObjectQuery.CheckPut put
-                            && UploadCheck.repeats(tree, put.idempotencyKey())
-                    ? new Reply.Done()
-                    : new ObjectReader(tree, level, tops).answer(objects.about());
-        } else if (query instanceof Query.OnVersions versions) {
-            return new VersionReader(tree).answer(versions.about());
-        } else if (query instanceof Query.GetLocks locks) {
-            return handle(locks);
-        } else if (query instanceof Query.GetSnapshots snapshots) {
-            return handle(snapshots);
-        } else if (query instanceof Query.GetSnapshotCost cost) {
-            return SnapshotCost.of(tree, cost).count();
-        } else if (query instanceof Query.GetTrash trash) {
-            return new TrashView(tree.view()).page(tree.permissions(), trash.after());
-        }
-        throw new IllegalArgumentException(query + " needs a whole state");
+        return switch (query) {
+            case Query.GetStat stat -> handle(stat);
+            case Query.GetContent content -> handle(content);
+            case Query.GetRange range -> handle(range);
+            case Query.GetConflict wanted -> {
+                long inode = tree.permissions().requireHandle(wanted.handle()).inode();
+                FileLocks locks = FileLocks.of(tree.view(), inode);
+                FileLocks.Held lock = new FileLocks.Held(wanted.handle().lease(), wanted.lock());
+                List<Long> lapsed =
+                        tree.has(Feature.LAPSED_LEASES) ? locks.yieldingTo(lock, new Leases(tree.view())) : List.of();
+                yield new Reply.Conflict(locks.without(lapsed).conflict(lock));
+            }
+            case Query.GetLease asked -> {
+                LeaseRow lease = new Leases(tree.view())
+                        .require(
+                                asked.id(),
+                                tree.permissions().user(),
+                                tree.permissions().scope());
+                yield new Reply.Leases(
+                        List.of(new Delegations(tree.view()).shownToHolder(lease.at(clockMillis), tree)), false);
+            }
+            case Query.GetWriter writer -> handle(writer);
+            case Query.GetPage page -> handle(page);
+            case Query.CheckAccess check -> handle(check);
+            case Query.CheckCopy copy -> new CopyCheck(tree, copy).answer();
+            case Query.GetSuccessor successor -> handle(successor);
+            case Query.OnObjects objects ->
+                objects.about() instanceof ObjectQuery.CheckPut put && UploadCheck.repeats(tree, put.idempotencyKey())
+                        ? new Reply.Done()
+                        : new ObjectReader(tree, level, tops).answer(objects.about());
+            case Query.OnVersions versions -> new VersionReader(tree).answer(versions.about());
+            case Query.GetLocks locks -> handle(locks);
+            case Query.GetSnapshots snapshots -> handle(snapshots);
+            case Query.GetSnapshotCost cost -> SnapshotCost.of(tree, cost).count();
+            case Query.GetTrash trash -> new TrashView(tree.view()).page(tree.permissions(), trash.after());
+            default -> throw new IllegalArgumentException(query + " needs a whole state");
+        };
     }
 
     private Reply handle(Query.GetStat getStat) {

@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Others read the {@link NamespaceState}s that {@link #publish} returns. Arguments and results are not copied, so don't change an array after passing it. Any method may throw an
  * unchecked exception if the disk fails. The store must then be restored or loaded.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class NamespaceStore implements View, AutoCloseable {
     private static final byte[] REMOVED = {};
 

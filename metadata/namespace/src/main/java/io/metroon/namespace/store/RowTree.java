@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A node has an {@linkplain #abbreviate abbreviation} of each key, so a search reads few of the keys themselves, each of which is a
  * cache miss.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class RowTree {
     private static final int NODE_ROWS_MAX = 32;
     /** Heap that a row takes besides its bytes: the headers of two arrays and three places in a node. */

@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Most entries are single small rows. A few larger ones serve each read of an open file: the nodes of its pieces, and the first rows of the scans
  * for its name and its extent.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class RunCache {
 
     private static final int BITS = 14;

@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Follows at most {@link Limits#linksFollowedMax()} symlinks. Without {@code Feature.PATH_BOUNDS} entries can get
  * deeper than {@link FilePath#DEPTH_MAX}; such entries are reachable only through a symlink, or after a move.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class PathWalk {
     private static final byte[] SNAPSHOTS = ".snapshot".getBytes(StandardCharsets.US_ASCII);
 

@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  * @param ofObjects whether the caller writes through S3, which can't change the rights of the directories that its puts make. Who may write the parent
  *     of such a directory today may then write it too, and nobody else but its owner
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public record Permissions(TreeView tree, @Nullable Caller caller, long scope, boolean ofObjects) {
     public static final int READ = 4;
     public static final int WRITE = 2;

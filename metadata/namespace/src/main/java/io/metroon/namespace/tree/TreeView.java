@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The file tree at one revision, for one caller. It has no way to change anything. As thread-safe as its view. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public class TreeView {
     /** The root's inode. */
     public static final long ROOT = Counters.ROOT_INODE;

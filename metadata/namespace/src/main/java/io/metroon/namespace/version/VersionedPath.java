@@ -38,6 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param position of the directory of that place, or of the top if the path is that
  * @param key without a slash at its end; empty for the top
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public record VersionedPath(
         TreeView tree, FilePath path, LookupResult place, List<Name> rest, Position position, String key) {
     /**

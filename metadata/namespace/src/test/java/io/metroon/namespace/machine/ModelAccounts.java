@@ -15,6 +15,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The model's users and tokens, and the rights that they give. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class ModelAccounts implements AccountChange.Handler<String> {
     private final ModelTree tree;
     private final Map<String, Account> users = new HashMap<>();

@@ -172,36 +172,34 @@ public final class ModelFiles {
 
     /** What a command does; null if it must be refused. */
     private @Nullable Runnable effect(Command command, Reply reply) {
-        if (command instanceof Command.Create create) {
-            Node made = new Node(create.type());
-            made.device = create.device();
-            return isFree(create.path()) ? () -> put(create.path(), made, reply) : null;
-        } else if (command instanceof Command.Link link) {
-            Node file = find(link.from());
-            if (file == null || !root.all("/").containsValue(file)) {
-                return null;
+        return switch (command) {
+            case Command.Create create -> {
+                Node made = new Node(create.type());
+                made.device = create.device();
+                yield isFree(create.path()) ? () -> put(create.path(), made, reply) : null;
             }
-            return !file.isDirectory() && isFree(link.to()) ? () -> put(link.to(), file, reply) : null;
-        } else if (command instanceof Command.Copy copy) {
-            return copy(copy, reply);
-        } else if (command instanceof Command.Write write) {
-            Node file = writable(write.path());
-            return file == null ? null : () -> write(file, write);
-        } else if (command instanceof Command.SetAttributes set) {
-            return change(set.path(), set.attributes());
-        } else if (command instanceof Command.Delete delete) {
-            return delete(delete.path());
-        } else if (command instanceof Command.Rename rename) {
-            return rename(rename);
-        } else if (command instanceof Command.Lease lease) {
-            return lease(lease.change(), reply);
-        } else if (command instanceof Command.Trash change) {
-            return trash(change.change(), reply);
-        } else if (command instanceof Command.Snapshot snapshot) {
+            case Command.Link link -> {
+                Node file = find(link.from());
+                if (file == null || !root.all("/").containsValue(file)) {
+                    yield null;
+                }
+                yield !file.isDirectory() && isFree(link.to()) ? () -> put(link.to(), file, reply) : null;
+            }
+            case Command.Copy copy -> copy(copy, reply);
+            case Command.Write write -> {
+                Node file = writable(write.path());
+                yield file == null ? null : () -> write(file, write);
+            }
+            case Command.SetAttributes set -> change(set.path(), set.attributes());
+            case Command.Delete delete -> delete(delete.path());
+            case Command.Rename rename -> rename(rename);
+            case Command.Lease lease -> lease(lease.change(), reply);
+            case Command.Trash change -> trash(change.change(), reply);
             // DirectorySnapshotTest and RestoreTest say when these are refused.
-            return reply instanceof Refusal ? null : () -> snapshot(snapshot.change(), reply);
-        }
-        return this::expire;
+            case Command.Snapshot snapshot ->
+                reply instanceof Refusal ? null : () -> snapshot(snapshot.change(), reply);
+            default -> this::expire;
+        };
     }
 
     private @Nullable Node find(FilePath path) {

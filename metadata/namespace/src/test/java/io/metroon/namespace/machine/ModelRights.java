@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * The permissions of the model's entries, written a second time from the manual pages. Only what access control lists mean is
  * the namespace's own: KernelPermissionsTest compares it with Linux.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 record ModelRights(Caller caller, boolean system, ModelAccounts.@Nullable Token token) {
     static final ModelRights SYSTEM = new ModelRights(new Caller(Caller.ROOT, List.of()), true, null);
 

@@ -21,6 +21,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The model's snapshots: each is a copy of a whole directory. */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class ModelSnapshots implements SnapshotChange.Handler<String> {
     /** The directory that shows them. */
     static final String NAME = ".snapshot";

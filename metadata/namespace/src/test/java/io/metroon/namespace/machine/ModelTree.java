@@ -42,6 +42,7 @@ import org.jspecify.annotations.Nullable;
  * A simple model of the namespace: objects that refer to each other. Shares only the commands with it, and answers each
  * with {@link #DONE} or the name of an error code.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class ModelTree implements Command.Handler<String> {
     /** The result of a command that isn't refused. */
     public static final String DONE = "done";

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * Which chosen commands took effect. A replica adds a session and a number to each command, and proposes it again if it
  * doesn't know the outcome. The command must take effect once, and at the same slot on all replicas.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 public final class Executions {
     /** The header of a command: format, session, number in the session, lowest pending number. */
     private static final int CALL_HEADER_BYTES = 1 + 3 * Long.BYTES;

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * A file in two versions: as programs see it, and as it is on the disk. Both are arrays of blocks. A block is clean if
  * both arrays contain the same object; an absent block is all zeros.
  */
+@SuppressWarnings("ReferenceEquality") // identity is meant
 final class FileImage implements Image {
     private final int blockBytes;
     private final ByteBuffer zeros;
