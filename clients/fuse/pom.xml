@@ -17,7 +17,7 @@
       <groupId>io.metroon</groupId>
       <artifactId>metroon-files</artifactId>
     </dependency>
-    <!-- Java 17 can't call mount(2), or read a descriptor that it has not opened. -->
+    <!-- For mount(2), and to read a descriptor that Java has not opened. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>
       <artifactId>jna</artifactId>

@@ -123,7 +123,7 @@ final class Hosts implements AutoCloseable {
     Hosts(String network) {
         Program.require("ip", "unshare", "nsenter", "apt", "curl", "python3");
         assumeTrue("root".equals(System.getProperty("user.name")), "needs root, for namespaces");
-        assumeTrue(Files.exists(Path.of("/usr/bin/java")), "needs the package default-jre-headless");
+        assumeTrue(Files.exists(Path.of("/usr/bin/java")), "needs the package openjdk-17-jre-headless");
         this.network = network;
         shells = new Program("hosts");
     }

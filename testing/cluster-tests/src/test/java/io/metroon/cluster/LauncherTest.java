@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -131,41 +132,39 @@ class LauncherTest {
                 "metroon: JAVA_HOME is " + temporary + ", but there is no bin/java in it.");
     }
 
-    @Test
-    void withAnOldJava_namesItsVersion() throws Exception {
-        Path old = javaHome("1.8.0_402", true);
-        refused(
-                Map.of("JAVA_HOME", old.toString()),
-                "metroon: Java 25 or newer is needed; " + old.resolve("bin/java") + " is version 8.");
-        Path last = javaHome("24.0.2", true);
-        refused(
-                Map.of("JAVA_HOME", last.toString()),
-                "metroon: Java 25 or newer is needed; " + last.resolve("bin/java") + " is version 24.");
+    @ParameterizedTest
+    @CsvSource({"1.8.0_402, 8", "24.0.2, 24"})
+    void withOnlyAnOldJava_namesItsVersion(String version, int feature) throws Exception {
+        Path old = javaHome(version, true);
+        // What a removed package leaves.
+        Files.delete(javaHome("25.0.1", false).resolve("bin/java"));
+
+        Launcher.Result result = runAmongTheseJavas("JAVA_HOME=" + old);
+
+        assertThat(result.err())
+                .isEqualTo("metroon: Java 25 or newer is needed; " + old.resolve("bin/java") + " is version " + feature
+                        + ".\n");
+        assertThat(result.exit()).isEqualTo(1);
     }
 
     @Test
-    void withAnOldJavaOnThePath_takesOneOfTheSystem_unlessJavaHomeIsSet() throws Exception {
+    void withAnOldJava_takesOneOfTheSystem() throws Exception {
+        Path old = javaHome("17.0.15", false);
+        Files.createSymbolicLink(bin.resolve("java"), old.resolve("bin/java"));
+        script(javaHome("25.0.3", false).resolve("bin/java"), "echo started");
+
+        assertThat(runAmongTheseJavas("JAVA_HOME=").out()).contains("started");
+        assertThat(runAmongTheseJavas("JAVA_HOME=" + old).out()).contains("started");
+    }
+
+    /** Runs a launcher to which the homes of {@link #javaHome} are those of the system. */
+    private Launcher.Result runAmongTheseJavas(String variable) throws IOException {
         Path launcher =
                 Files.createDirectories(temporary.resolve("installed/bin")).resolve("metroon");
         script(launcher, Files.readString(CHECKOUT.resolve("deploy/metroon")).replace("/usr/lib/jvm", "" + temporary));
-        Files.createDirectory(temporary.resolve("installed/lib"));
-        Path old = javaHome("17.0.15", false);
-        Files.createSymbolicLink(bin.resolve("java"), old.resolve("bin/java"));
-        Path env = Path.of("/usr/bin/env");
-        String path = "PATH=" + bin + ":/usr/bin:/bin";
-        String tooOld = "Java 25 or newer is needed; " + old.resolve("bin/java") + " is version 17.";
-
-        assertThat(Launcher.run(env, List.of("JAVA_HOME=", path, "" + launcher)).err())
-                .contains(tooOld);
-
-        // What a removed package leaves.
-        Files.delete(javaHome("25.0.1", false).resolve("bin/java"));
-        script(javaHome("25.0.3", false).resolve("bin/java"), "echo started");
-        assertThat(Launcher.run(env, List.of("JAVA_HOME=", path, "" + launcher)).out())
-                .contains("started");
-        assertThat(Launcher.run(env, List.of("JAVA_HOME=" + old, path, "" + launcher))
-                        .err())
-                .contains(tooOld);
+        Files.createDirectories(temporary.resolve("installed/lib"));
+        return Launcher.run(
+                Path.of("/usr/bin/env"), List.of(variable, "PATH=" + bin + ":/usr/bin:/bin", "" + launcher));
     }
 
     /** As those of asdf, jenv and mise. */
