@@ -1,6 +1,6 @@
 #!/bin/bash
 # docker.sh DIR: starts a Docker engine in the box DIR, with a stand-in for the base image. Stop it with box.sh.
-#   TOOLS  of prepare.sh     SOURCE  a checkout
+#   TOOLS  of prepare.sh     SOURCE  a checkout     OLD  optionally that of a release
 set -eu
 box=$(dirname "$(realpath "$0")")/box.sh dir=$1
 "$box" start "$dir"
@@ -10,5 +10,7 @@ box=$(dirname "$(realpath "$0")")/box.sh dir=$1
 mkdir -p "$dir/home/.docker/cli-plugins"; ln -sf "$TOOLS/conda/bin/docker-compose" "$dir/home/.docker/cli-plugins"
 docker() { "$box" in "$dir" /usr/bin/docker "$@"; }
 for _ in $(seq 60); do docker version >/dev/null 2>&1 && break; sleep .5; done
-base=$(awk '/^FROM/ {print $2}' "$SOURCE/deploy/container/Dockerfile")
-docker image inspect "$base" >/dev/null 2>&1 || docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/jre-25.tar" "$base"
+for checkout in "$SOURCE" ${OLD:+"$OLD"}; do
+    base=$(awk '/^FROM/ {print $2}' "$checkout/deploy/container/Dockerfile")
+    docker image inspect "$base" >/dev/null 2>&1 || docker import -c 'ENV PATH=/usr/sbin:/usr/bin LANG=C.UTF-8' "$TOOLS/jre-25.tar" "$base"
+done
