@@ -1,6 +1,6 @@
 package io.metroon.content;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -34,17 +33,10 @@ class BusyCommonPoolTest {
             for (int i = 0; i < blockers; i++) {
                 CompletableFuture<?> _ = CompletableFuture.runAsync(end::acquireUninterruptibly);
             }
-            long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(10);
-            do {
-                assertThat(directory.read(chunk, 0, 1)).containsExactly(0);
-            } while (!isMapped(chunk) && System.nanoTime() - deadline < 0);
+            await().until(() -> directory.read(chunk, 0, 1)[0] == 0 && isMapped(chunk));
             directory.delete(chunk);
-            assertThat(System.nanoTime() - deadline).as("mapped in time").isNegative();
 
-            while (isMapped(chunk) && System.nanoTime() - deadline < 0) {
-                Thread.sleep(50);
-            }
-            assertThat(isMapped(chunk)).isFalse();
+            await().until(() -> !isMapped(chunk));
         } finally {
             end.release(blockers);
         }
