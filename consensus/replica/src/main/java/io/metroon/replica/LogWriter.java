@@ -206,11 +206,12 @@ final class LogWriter {
             latencyNanos = synced - written;
         }
         segments = log.segments();
-        observer.onSynced(durable, batch.records().size(), synced - from);
         environment.loop().executeHere(() -> {
             syncedLsn = durable;
             onDurable.accept(durable);
         });
+        // Last, since the acknowledgement would wait for the metrics.
+        observer.onSynced(durable, batch.records().size(), synced - from);
     }
 
     private static boolean isSmall(Batch batch) {

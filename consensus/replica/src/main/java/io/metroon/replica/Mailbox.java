@@ -49,9 +49,7 @@ final class Mailbox {
     /** As {@link #post}, but the caller may run the turn: see {@link SerialExecutor#executeHere}. */
     void postHere(Runnable task) {
         tasks.add(task);
-        if (scheduled.compareAndSet(false, true)) {
-            loop.executeHere(this::runTurn);
-        }
+        scheduleHere();
     }
 
     /**
@@ -77,20 +75,30 @@ final class Mailbox {
         }
     }
 
+    /** The same, but the caller may run the turn: see {@link SerialExecutor#executeHere}. */
+    void scheduleHere() {
+        if (scheduled.compareAndSet(false, true)) {
+            loop.executeHere(this::runTurn);
+        }
+    }
+
     private void runTurn() {
         scheduled.set(false);
         turn.run();
     }
 
-    /** Posts a task that holds a frame from a peer; drops it if too many bytes of frames are waiting. */
-    void postFrame(int bytes, Runnable task) {
+    /**
+     * Adds a task that holds a frame from a peer; drops it if too many bytes of frames are waiting. The caller must schedule a turn, which
+     * the frames of one read can share.
+     */
+    void addFrame(int bytes, Runnable task) {
         long size = (long) bytes + FRAME_OVERHEAD_BYTES;
         long waiting = frameBytes.addAndGet(size);
         if (waiting > FRAME_BYTES_MAX && waiting > size) {
             frameBytes.addAndGet(-size);
             return;
         }
-        post(() -> {
+        tasks.add(() -> {
             frameBytes.addAndGet(-size);
             task.run();
         });

@@ -9,6 +9,7 @@ import io.metroon.replica.transport.Envelope;
 import io.metroon.replica.transport.Envelope.Body;
 import io.metroon.replica.transport.PeerCodec;
 import io.metroon.replica.transport.PeerNetwork;
+import java.util.List;
 
 /** Messages to peers and from them: envelopes, who may speak for whom, and what must be durable before it is sent. On the loop. */
 final class PeerMessages {
@@ -33,13 +34,17 @@ final class PeerMessages {
     void listen(Mailbox mailbox) {
         network.listen(new PeerNetwork.Receiver() {
             @Override
-            public void onFrame(int from, byte[] frame) {
-                mailbox.postFrame(frame.length, () -> receive(from, frame));
+            public void onFrames(int from, List<byte[]> frames) {
+                for (byte[] frame : frames) {
+                    mailbox.addFrame(frame.length, () -> receive(from, frame));
+                }
+                mailbox.scheduleHere();
             }
 
             @Override
             public void onSlowFrame(int from, long nanos) {
-                mailbox.postFrame(0, () -> loop.receiving(from, nanos));
+                mailbox.addFrame(0, () -> loop.receiving(from, nanos));
+                mailbox.schedule();
             }
 
             @Override

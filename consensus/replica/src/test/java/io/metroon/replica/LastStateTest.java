@@ -113,7 +113,9 @@ class LastStateTest implements PeerNetwork {
     }
 
     private void deliver(Body body) {
-        receivers.get(0).onFrame(2, PeerCodec.encode(new Envelope(CLUSTER, 1, 2, new StoreId(2, 2), 1, body)));
+        receivers
+                .get(0)
+                .onFrames(2, List.of(PeerCodec.encode(new Envelope(CLUSTER, 1, 2, new StoreId(2, 2), 1, body))));
         runTasks();
     }
 

@@ -67,7 +67,8 @@ class MailboxTest {
     @Test
     void noOtherTask_waitsForABusyCaller() {
         mailbox.postAlone(() -> ran.add(1), () -> true);
-        mailbox.postFrame(1, () -> ran.add(2));
+        mailbox.addFrame(1, () -> ran.add(2));
+        mailbox.scheduleHere();
         loop.remove().run();
         mailbox.postAlone(() -> ran.add(3), () -> true);
         mailbox.postAlone(() -> ran.add(4), () -> true);

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  * Bounds the connections of one listening socket when it accepts them: a node that runs out of file descriptors has to stop,
  * and Vert.x reports a connection only after its first byte. One address can have half of them, so that it doesn't lock others out.
  * The port for nodes also accepts only some new connections a second from one address: the handshake of TLS takes time on the event loop
- * that carries the nodes' messages.
+ * that sends the node's heartbeats.
  *
  * <p>Confined to the event loop that accepts.
  */

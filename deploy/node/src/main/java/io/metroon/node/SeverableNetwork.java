@@ -6,6 +6,7 @@ import io.metroon.consensus.epoch.StoreId;
 import io.metroon.replica.transport.PeerNetwork;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * A network that can be cut for a while, so that people can see what a partition does: it then drops frames in both directions, as a
@@ -59,9 +60,9 @@ final class SeverableNetwork implements PeerNetwork {
     public void listen(Receiver receiver) {
         network.listen(new Receiver() {
             @Override
-            public void onFrame(int from, byte[] frame) {
+            public void onFrames(int from, List<byte[]> frames) {
                 if (!isCut()) {
-                    receiver.onFrame(from, frame);
+                    receiver.onFrames(from, frames);
                 }
             }
 

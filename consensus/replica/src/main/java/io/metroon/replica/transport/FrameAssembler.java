@@ -1,11 +1,11 @@
 package io.metroon.replica.transport;
 
-import io.netty.buffer.ByteBuf;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.buffer.BufferInternal;
+import java.nio.ByteBuffer;
 import java.util.function.Consumer;
 
-/** Splits a stream of bytes into frames, each preceded by its length in four bytes, big-endian. On one event loop. */
+/** Splits a stream of bytes into frames, each preceded by its length in four bytes, big-endian. For one thread at a time. */
 final class FrameAssembler {
     /** The longest frame; messages of the core are always shorter. */
     static final int FRAME_BYTES_MAX = 16 << 20;
@@ -37,8 +37,8 @@ final class FrameAssembler {
      *
      * @return false if the length of a frame is out of bounds; the connection must then be closed
      */
-    boolean take(ByteBuf arrived) {
-        while (arrived.isReadable()) {
+    boolean take(ByteBuffer arrived) {
+        while (arrived.hasRemaining()) {
             if (length < 0) {
                 takeLength(arrived);
                 if (length > bytesMax || (length >= 0 && length < PeerCodec.HEADER_BYTES)) {
@@ -53,7 +53,7 @@ final class FrameAssembler {
 
     /** The same for a buffer of Vert.x. */
     boolean take(Buffer arrived) {
-        return take(((BufferInternal) arrived).getByteBuf());
+        return take(((BufferInternal) arrived).getByteBuf().nioBuffer());
     }
 
     /** Whether a part of a frame has arrived. */
@@ -61,9 +61,9 @@ final class FrameAssembler {
         return length >= 0;
     }
 
-    private void takeLength(ByteBuf arrived) {
-        while (filled < LENGTH_BYTES && arrived.isReadable()) {
-            lengthSoFar = lengthSoFar << 8 | arrived.readUnsignedByte();
+    private void takeLength(ByteBuffer arrived) {
+        while (filled < LENGTH_BYTES && arrived.hasRemaining()) {
+            lengthSoFar = lengthSoFar << 8 | Byte.toUnsignedInt(arrived.get());
             filled++;
         }
         if (filled == LENGTH_BYTES) {
@@ -73,9 +73,9 @@ final class FrameAssembler {
         }
     }
 
-    private void takeBody(ByteBuf arrived) {
-        int count = Math.min(length - filled, arrived.readableBytes());
-        arrived.readBytes(frame, filled, count);
+    private void takeBody(ByteBuffer arrived) {
+        int count = Math.min(length - filled, arrived.remaining());
+        arrived.get(frame, filled, count);
         filled += count;
         if (filled == length) {
             byte[] whole = frame;

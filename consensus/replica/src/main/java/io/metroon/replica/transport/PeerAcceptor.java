@@ -2,19 +2,26 @@ package io.metroon.replica.transport;
 
 import io.netty.handler.ssl.NotSslRecordException;
 import io.vertx.core.Vertx;
+import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetSocket;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Accepts connections from peers, which send a hello first and then frames. On one event loop. */
+/** Accepts connections from peers, which send a hello first and then frames. On one event loop, except that a {@link LinkReader} takes the frames. */
 final class PeerAcceptor {
     private static final Logger LOG = LoggerFactory.getLogger(PeerAcceptor.class);
     private static final int COMPLAINTS_MAX = 1_000;
@@ -24,13 +31,17 @@ final class PeerAcceptor {
 
     private static final long HELLO_MILLIS_MAX = 5_000;
 
+    /** Connections that have a thread of their own. The event loop reads further ones. */
+    static final int READERS_MAX = 32;
+
     private final Vertx vertx;
 
     private final Greeting greeting;
     private final TrafficCounters counters;
     private final PeerNetwork.Receiver receiver;
     private final IntConsumer onCall;
-    private final Set<String> complaints = new HashSet<>();
+    private final Semaphore readers = new Semaphore(READERS_MAX);
+    private final Set<String> complaints = ConcurrentHashMap.newKeySet();
     private final Set<Incoming> unidentified = new LinkedHashSet<>();
     private final Set<Incoming> identified = new HashSet<>();
 
@@ -62,7 +73,11 @@ final class PeerAcceptor {
         unidentified.add(incoming);
         socket.handler(arrived -> incoming.afterRead(incoming.frames.take(arrived)));
         socket.exceptionHandler(failure -> LOG.debug("connection from a peer: {}", failure.getMessage()));
-        socket.closeHandler(ignored -> incoming.closed());
+        ((NetSocketInternal) socket)
+                .channelHandlerContext()
+                .channel()
+                .closeFuture()
+                .addListener(_ -> incoming.closed());
     }
 
     /**
@@ -74,11 +89,11 @@ final class PeerAcceptor {
         Set<Integer> heard = new HashSet<>();
         for (Incoming incoming : List.copyOf(identified)) {
             int node = Objects.requireNonNull(incoming.peer).sender().node();
-            if (incoming.heard) {
+            boolean alive = incoming.heard.getAndSet(false);
+            if (alive) {
                 heard.add(node);
             }
-            incoming.silentChecks = incoming.heard || !greeting.expectsReports(node) ? 0 : incoming.silentChecks + 1;
-            incoming.heard = false;
+            incoming.silentChecks = alive || !greeting.expectsReports(node) ? 0 : incoming.silentChecks + 1;
             if (incoming.silentChecks >= TcpPeerNetwork.SILENT_CHECKS) {
                 // Not reported as down: the peer may have a newer connection. If not, the link to it reports the
                 // silence.
@@ -89,12 +104,11 @@ final class PeerAcceptor {
         return heard;
     }
 
-    /** Closes the connections of peers that match. */
-    void closeIf(Predicate<NetSocket> unwanted) {
+    /** Closes the connections of peers whose session of TLS matches. */
+    void closeIf(Predicate<SSLSession> unwanted) {
         List.copyOf(identified).stream()
-                .map(incoming -> incoming.socket)
-                .filter(unwanted)
-                .forEach(PeerLink::abort);
+                .filter(incoming -> incoming.session != null && unwanted.test(incoming.session))
+                .forEach(incoming -> PeerLink.abort(incoming.socket));
     }
 
     /** A connection that ended before TLS was established. */
@@ -124,6 +138,12 @@ final class PeerAcceptor {
 
     private final class Incoming {
         private final NetSocket socket;
+
+        /** The socket forgets it when a reader takes its engine. */
+        private final @Nullable SSLSession session;
+
+        private final AtomicBoolean heard = new AtomicBoolean();
+        private final List<byte[]> received = new ArrayList<>();
         private final FrameAssembler frames = new FrameAssembler(this::frame);
         private final byte[] nonce = PeerSecret.nonce();
         private final long deadline;
@@ -131,7 +151,6 @@ final class PeerAcceptor {
         private boolean proven = greeting.secret().isNone();
         private @Nullable Hello peer;
         private boolean refused;
-        private boolean heard;
         private int silentChecks;
         private boolean timesFrame;
         private long frameBeganNanos;
@@ -139,16 +158,30 @@ final class PeerAcceptor {
 
         Incoming(NetSocket socket) {
             this.socket = socket;
+            session = socket.sslSession();
             deadline = vertx.setTimer(HELLO_MILLIS_MAX, ignored -> socket.close());
         }
 
+        /** A close takes a moment, and the bytes behind a wrong length are no frames. */
+        private void read(ByteBuffer arrived) {
+            if (!refused) {
+                afterRead(frames.take(arrived));
+            }
+        }
+
         void afterRead(boolean wellFormed) {
-            heard = true;
+            heard.set(true);
+            if (peer != null && !received.isEmpty()) {
+                List<byte[]> complete = List.copyOf(received);
+                received.clear();
+                receiver.onFrames(peer.sender().node(), complete);
+            }
             if (wellFormed) {
                 reportSlowFrame();
             } else {
                 complain("a connection from " + socket.remoteAddress() + " does not speak this protocol: closed");
-                socket.close();
+                refused = true;
+                PeerLink.abort(socket);
             }
         }
 
@@ -177,7 +210,7 @@ final class PeerAcceptor {
                 return;
             }
             counters.received(frame);
-            receiver.onFrame(peer.sender().node(), frame);
+            received.add(frame);
         }
 
         private void meet(byte[] frame) {
@@ -212,7 +245,7 @@ final class PeerAcceptor {
         private void greet(byte[] frame) throws BadFrameException {
             Hello hello = PeerCodec.decodeHello(frame);
             int caller = hello.sender().node();
-            String impostor = greeting.impostor(socket.sslSession(), caller);
+            String impostor = greeting.impostor(session, caller);
             String objection = impostor.isEmpty() ? greeting.objection(hello) : impostor;
             String setBack =
                     greeting.setBack(hello, greeting.heardOf(hello.sender().store()));
@@ -225,8 +258,9 @@ final class PeerAcceptor {
                 endIdentification();
                 identified.add(this);
                 frames.trust();
-                LinkReader.takeOver(socket, arrived -> afterRead(frames.take(arrived)));
-                PeerLink.write(socket, PeerCodec.encodeHello(greeting.welcome(caller)));
+                LinkReader reader = new LinkReader(socket, this::read);
+                PeerLink.write(socket, PeerCodec.encodeHello(greeting.welcome(caller)))
+                        .onSuccess(_ -> reader.startThread("metroon-" + hello.to() + "-from-" + caller, readers));
                 onCall.accept(caller);
             }
         }

@@ -2,6 +2,7 @@ package io.metroon.replica.transport;
 
 import io.metroon.consensus.epoch.Member;
 import io.netty.channel.ChannelFuture;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.net.NetSocketInternal;
@@ -10,6 +11,7 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -39,6 +41,9 @@ final class PeerLink {
     private final IntConsumer onDown;
     private final FrameQueue queue = new FrameQueue(QUEUE_BYTES_MAX);
     private @Nullable NetSocket socket;
+    /** The socket forgets it when a writer takes its engine. */
+    private @Nullable SSLSession session;
+
     private volatile @Nullable LinkWriter writer;
     private boolean proven;
     /** The position of the peer's log when this connection began. Until the peer answers, its own connection may report a later one. */
@@ -110,6 +115,7 @@ final class PeerLink {
         }
         counters.connects.increment();
         socket = connected;
+        session = connected.sslSession();
         byte[] nonce = PeerSecret.nonce();
         proven = greeting.secret().isNone();
         heardLsn = greeting.heardOf(peer.store());
@@ -127,7 +133,7 @@ final class PeerLink {
         });
         connected.exceptionHandler(failure -> broken(connected, failure));
         connected.closeHandler(ignored -> disconnected());
-        String impostor = greeting.impostor(connected.sslSession(), peer.node());
+        String impostor = greeting.impostor(session, peer.node());
         if (!impostor.isEmpty()) {
             refused(connected, name() + " is not the peer it should be: " + impostor);
             return;
@@ -280,10 +286,10 @@ final class PeerLink {
         }
     }
 
-    /** Replaces the connection if it matches. */
-    void closeIf(Predicate<NetSocket> unwanted) {
+    /** Replaces the connection if its session of TLS matches. */
+    void closeIf(Predicate<SSLSession> unwanted) {
         NetSocket current = socket;
-        if (current != null && unwanted.test(current)) {
+        if (current != null && session != null && unwanted.test(session)) {
             abort(current);
         }
     }
@@ -306,8 +312,9 @@ final class PeerLink {
         }
     }
 
-    static void write(NetSocket socket, byte[] frame) {
-        socket.write(Buffer.buffer(frame.length + FrameAssembler.LENGTH_BYTES)
+    /** For the greeting. Completes when the frame has left. */
+    static Future<Void> write(NetSocket socket, byte[] frame) {
+        return socket.write(Buffer.buffer(frame.length + FrameAssembler.LENGTH_BYTES)
                 .appendInt(frame.length)
                 .appendBytes(frame));
     }

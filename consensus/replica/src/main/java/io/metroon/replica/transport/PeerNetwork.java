@@ -4,6 +4,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.StoreId;
 import java.util.Collection;
+import java.util.List;
 
 /**
  * Sends and receives frames. A frame may be lost, repeated, delayed or reordered. Queues are bounded; a full queue drops frames.
@@ -37,8 +38,11 @@ public interface PeerNetwork {
         /** The least time before and between the calls of {@link #onSlowFrame}. */
         long SLOW_FRAME_NANOS = 50_000_000;
 
-        /** A frame arrived from the node that identified itself as {@code from} when the connection began. */
-        void onFrame(int from, byte[] frame);
+        /**
+         * Frames arrived from the node that identified itself as {@code from} when the connection began. The caller holds no lock, so the
+         * receiver may run a turn of the loop on its thread.
+         */
+        void onFrames(int from, List<byte[]> frames);
 
         /** A frame of this peer has been arriving for so long, and is not complete. Repeated while further bytes arrive. */
         default void onSlowFrame(int from, long nanos) {}

@@ -12,7 +12,6 @@ import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
-import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.ServerSSLOptions;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -20,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -127,7 +125,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
                 : server.updateSSLOptions(tls.incoming()).mapEmpty();
     }
 
-    /** The event loop of all connections to and from other nodes. If it is the loop lane, too, no arriving message changes threads. */
+    /** The event loop of all connections to and from other nodes. It reads only until a {@link LinkReader} takes over. */
     public Context context() {
         return context;
     }
@@ -249,14 +247,11 @@ public final class TcpPeerNetwork implements PeerNetwork {
     private void closeRevoked() {
         PeerAcceptor incoming = acceptor;
         if (incoming != null && tls != null) {
-            incoming.closeIf(this::isRevoked);
-            links.values().forEach(link -> link.closeIf(this::isRevoked));
+            incoming.closeIf(tls::isRevoked);
+            for (PeerLink link : links.values()) {
+                link.closeIf(tls::isRevoked);
+            }
         }
-    }
-
-    private boolean isRevoked(NetSocket socket) {
-        SSLSession session = socket.sslSession();
-        return tls != null && session != null && tls.isRevoked(session);
     }
 
     private void called(int node) {

@@ -126,8 +126,8 @@ class DeadConnectionTest {
         }
 
         @Override
-        public void onFrame(int from, byte[] frame) {
-            frames.incrementAndGet();
+        public void onFrames(int from, List<byte[]> arrived) {
+            frames.addAndGet(arrived.size());
         }
 
         @Override

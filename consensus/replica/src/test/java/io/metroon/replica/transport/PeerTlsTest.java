@@ -25,6 +25,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.security.Security;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -67,6 +68,7 @@ class PeerTlsTest {
     /** The certificates of one node; the test may replace them. */
     private static final class Certificates implements PeerTls {
         volatile String own;
+        volatile boolean revokesAll;
 
         Certificates(String own) {
             this.own = own;
@@ -90,7 +92,7 @@ class PeerTlsTest {
 
         @Override
         public boolean isRevoked(SSLSession session) {
-            return false;
+            return revokesAll;
         }
 
         private PemKeyCertOptions key() {
@@ -110,8 +112,10 @@ class PeerTlsTest {
         final Queue<byte[]> frames = new ConcurrentLinkedQueue<>();
 
         @Override
-        public void onFrame(int from, byte[] frame) {
-            frames.add(frame);
+        public void onFrames(int from, List<byte[]> arrived) {
+            synchronized (frames) {
+                frames.addAll(arrived);
+            }
             senders.add(from);
         }
 
@@ -206,10 +210,27 @@ class PeerTlsTest {
                 .contains("2^16");
         Inbox two = new Inbox();
         TcpPeerNetwork first = start(1, new Inbox(), new Certificates("node-1"));
-        TcpPeerNetwork second = start(2, two, new Certificates("node-2"));
+        start(2, two, new Certificates("node-2"));
         connect(first, 2, two);
 
-        TcpPeerNetworkTest.assertWholeAfterBackPressure(first, 2, second, two.frames);
+        TcpPeerNetworkTest.assertWholeAfterBackPressure(first, 2, two.frames);
+    }
+
+    @Test
+    void aRevokedCertificate_endsBothConnections_beforeTheirSilenceWould() throws Exception {
+        Inbox one = new Inbox();
+        Inbox two = new Inbox();
+        Certificates ofFirst = new Certificates("node-1");
+        TcpPeerNetwork first = start(1, one, ofFirst);
+        TcpPeerNetwork second = start(2, two, new Certificates("node-2"));
+        connect(first, 2, two);
+        connect(second, 1, one);
+
+        ofFirst.revokesAll = true;
+
+        // The list of these tests stops no handshake, so each node connects again.
+        await().atMost(Duration.ofMillis(TcpPeerNetwork.SILENT_CHECKS * TcpPeerNetwork.ROUND_MILLIS - 1_000))
+                .until(() -> first.traffic().connects() > 1 && second.traffic().connects() > 1);
     }
 
     /** Node 2 shows the certificate of somebody else. */

@@ -15,6 +15,7 @@ import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
 import io.vertx.junit5.VertxExtension;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -22,10 +23,13 @@ import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
@@ -59,6 +63,7 @@ class TcpPeerNetworkTest {
         final Queue<byte[]> frames = new ConcurrentLinkedQueue<>();
         final Queue<Integer> down = new ConcurrentLinkedQueue<>();
         final Queue<String> setBack = new ConcurrentLinkedQueue<>();
+        volatile Thread reader;
         private final long durableLsn;
 
         Inbox() {
@@ -80,8 +85,11 @@ class TcpPeerNetworkTest {
         }
 
         @Override
-        public void onFrame(int from, byte[] frame) {
-            frames.add(frame);
+        public void onFrames(int from, List<byte[]> arrived) {
+            reader = Thread.currentThread();
+            synchronized (frames) {
+                frames.addAll(arrived);
+            }
         }
 
         @Override
@@ -240,8 +248,128 @@ class TcpPeerNetworkTest {
         }
     }
 
+    @Test
+    void aFrame_arrivesWhileTheEventLoopIsBusy() throws Exception {
+        Inbox inbox = new Inbox();
+        TcpPeerNetwork first = start(1, new Inbox());
+        TcpPeerNetwork second = start(2, inbox);
+        awaitReader(first, inbox);
+
+        Runnable release = block(second);
+        try {
+            first.send(2, numbered(0, 8));
+            first.flush();
+            assertNumbered(inbox, 1);
+        } finally {
+            release.run();
+        }
+    }
+
+    /** Returns the thread that reads for node 2, once that is not the event loop. */
+    private static Thread awaitReader(TcpPeerNetwork first, Inbox ofSecond) {
+        await().until(() -> {
+            first.send(2, numbered(-1, 8));
+            first.flush();
+            return ofSecond.reader != null && ofSecond.reader.getName().equals("metroon-2-from-1");
+        });
+        return ofSecond.reader;
+    }
+
+    @Test
+    void aReader_endsWithItsNetwork() throws Exception {
+        Inbox inbox = new Inbox();
+        TcpPeerNetwork first = start(1, new Inbox());
+        TcpPeerNetwork second = start(2, inbox);
+        Thread reader = awaitReader(first, inbox);
+
+        started.remove(second);
+        second.close().await();
+
+        assertThat(reader.join(Duration.ofSeconds(10))).isTrue();
+    }
+
+    @Test
+    void connectionsBeyondTheBoundOfThreads_areReadByTheEventLoop_untilOthersEnd() throws Exception {
+        Inbox inbox = new Inbox();
+        start(new NodeIdentity(CLUSTER, 2, store(2)), PeerSecret.NONE, inbox);
+        Set<Thread> readers = new HashSet<>();
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            for (int i = 0; i < PeerAcceptor.READERS_MAX; i++) {
+                sockets.add(greetSecond());
+                await().pollInterval(Duration.ofMillis(1))
+                        .until(() -> !isEventLoop(readerOf(sockets.getLast(), inbox)));
+                readers.add(inbox.reader);
+            }
+            sockets.add(greetSecond());
+
+            assertThat(readers).hasSize(PeerAcceptor.READERS_MAX);
+            await().during(Duration.ofMillis(200)).until(() -> isEventLoop(readerOf(sockets.getLast(), inbox)));
+
+            sockets.getFirst().close();
+            await().until(() -> inbox.down.contains(1));
+            sockets.add(greetSecond());
+            await().until(() -> !isEventLoop(readerOf(sockets.getLast(), inbox)));
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    @Test
+    void aLengthOutOfBounds_endsTheConnectionOfAPeer_afterTheFramesBeforeIt() throws Exception {
+        Inbox inbox = new Inbox();
+        start(new NodeIdentity(CLUSTER, 2, store(2)), PeerSecret.NONE, inbox);
+        try (Socket socket = greetSecond()) {
+            await().until(() -> !isEventLoop(readerOf(socket, inbox)));
+
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(16)
+                            .put(framed(numbered(0, 8)))
+                            .putInt(FrameAssembler.FRAME_BYTES_MAX + 1)
+                            .array());
+
+            assertThat(socket.getInputStream().read()).isEqualTo(-1);
+            assertNumbered(inbox, 1);
+            await().until(() -> inbox.down.contains(1));
+        }
+    }
+
+    /** A connection as node 1 makes it without a secret. */
+    private Socket greetSecond() throws IOException {
+        int port =
+                PeerAddress.parse(config.member(2).orElseThrow().peerAddress()).port();
+        Socket socket = new Socket(InetAddress.getLoopbackAddress(), port);
+        socket.setSoTimeout(10_000);
+        Hello hello = new Hello(new NodeIdentity(CLUSTER, 1, store(1)), 1, 2, PeerPositions.UNKNOWN, "", false);
+        socket.getOutputStream().write(framed(PeerCodec.encodeHello(hello)));
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        in.skipNBytes(in.readInt());
+        return socket;
+    }
+
+    /** Sends a frame, and returns the thread that has passed it on. */
+    private static Thread readerOf(Socket socket, Inbox inbox) throws IOException {
+        int before = inbox.frames.size();
+        socket.getOutputStream().write(framed(numbered(-1, 8)));
+        await().pollInterval(Duration.ofMillis(1)).until(() -> inbox.frames.size() > before);
+        return inbox.reader;
+    }
+
+    private static boolean isEventLoop(Thread thread) {
+        return thread.getName().contains("eventloop");
+    }
+
+    private static byte[] framed(byte[] frame) {
+        return ByteBuffer.allocate(FrameAssembler.LENGTH_BYTES + frame.length)
+                .putInt(frame.length)
+                .put(frame)
+                .array();
+    }
+
     /** Keeps the event loop of a network busy until the result is run. */
-    static Runnable block(TcpPeerNetwork network) {
+    private static Runnable block(TcpPeerNetwork network) {
         CompletableFuture<Void> begun = new CompletableFuture<>();
         CompletableFuture<Void> released = new CompletableFuture<>();
         network.context().runOnContext(ignored -> {
@@ -252,13 +380,15 @@ class TcpPeerNetworkTest {
         return () -> released.complete(null);
     }
 
-    /** Sends frames of many sizes, more than the sockets hold, while nobody reads them. They must all arrive, in order and unchanged. */
-    static void assertWholeAfterBackPressure(
-            TcpPeerNetwork from, int to, TcpPeerNetwork receiver, Queue<byte[]> arrived) {
+    /**
+     * Sends frames of many sizes, more than the sockets hold, while nobody reads them. They must all arrive, in order and unchanged.
+     *
+     * @param arrived the receiver adds to it under its monitor
+     */
+    static void assertWholeAfterBackPressure(TcpPeerNetwork from, int to, Queue<byte[]> arrived) {
         Random random = new Random(1);
         List<byte[]> sent = new ArrayList<>();
-        Runnable release = block(receiver);
-        try {
+        synchronized (arrived) {
             for (long bytes = 0; bytes < 14 << 20; bytes += sent.get(sent.size() - 1).length) {
                 // Longer than the frames of connect(). Some end just where a piece does.
                 byte[] frame =
@@ -271,8 +401,6 @@ class TcpPeerNetworkTest {
                 }
             }
             from.flush();
-        } finally {
-            release.run();
         }
 
         await().until(() -> arrived.stream().filter(frame -> frame.length > 8).count() >= sent.size());
@@ -284,10 +412,10 @@ class TcpPeerNetworkTest {
     void framesThatTheSocketHadNoRoomFor_followInOrderAndWhole() throws Exception {
         Inbox inbox = new Inbox();
         TcpPeerNetwork first = start(1, new Inbox());
-        TcpPeerNetwork second = start(2, inbox);
+        start(2, inbox);
         connect(first, 2, inbox);
 
-        assertWholeAfterBackPressure(first, 2, second, inbox.frames);
+        assertWholeAfterBackPressure(first, 2, inbox.frames);
     }
 
     @Test

@@ -16,6 +16,7 @@ import io.metroon.replica.Replica;
 import io.metroon.replica.StateMachine;
 import io.metroon.replica.transport.PeerNetwork;
 import java.io.IOException;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -361,7 +362,7 @@ final class SimulatedHost<R, M extends StateMachine<R>> implements SimulatedNetw
 
     @Override
     public void deliver(int from, byte[] frame) {
-        tell(listening -> listening.onFrame(from, frame));
+        tell(listening -> listening.onFrames(from, List.of(frame)));
     }
 
     @Override

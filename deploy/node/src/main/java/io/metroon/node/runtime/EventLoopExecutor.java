@@ -15,8 +15,8 @@ import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs tasks in order, one at a time. They run on an event loop, after what that has read from its connections, so a task that answers a
- * message needs no other thread. While no task runs, {@link #executeHere} lets its caller run them instead of waking the event loop.
+ * Runs tasks in order, one at a time. They run on an event loop. While no task runs, {@link #executeHere} lets its caller run them
+ * instead of waking the event loop.
  *
  * <p>Invariants: only the thread that has set {@code running} runs tasks. It looks at the queue again after it has cleared that, and leaves what
  * it finds to the event loop. So no task waits for a thread that has gone back to its disk. The timer always belongs to the event loop.

@@ -9,9 +9,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.IntSupplier;
 
 /**
- * The threads and clocks of a replica. Its loop is the event loop of the connections to other nodes, so that no message waits for a
- * change of threads. Every other lane has its own thread, with the node's number in its name. The threads of the log and of the state
- * machine take the loop's turn themselves if it is idle when they have a result, and so does an event loop with the only request.
+ * The threads and clocks of a replica. Its loop is the event loop of the connections to other nodes. Every other lane has its own thread,
+ * with the node's number in its name. If the loop is idle, a thread with an input takes the turn itself: the reader of a peer, the threads
+ * of the log and of the state machine, and an event loop with the only request.
  */
 public final class ThreadedEnvironment implements AutoCloseable {
     private final EventLoopExecutor loop;
