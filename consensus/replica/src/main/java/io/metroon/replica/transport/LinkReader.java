@@ -11,7 +11,10 @@ import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult;
@@ -26,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * Reads an incoming connection whose greeting has ended, on a thread of its own. That thread waits in the read itself, so a message takes one
  * system call and little code. An event loop needs two, and its selector and pipeline take longer than the core's step.
  *
- * <p>The event loop reads until {@link #startThread}, and for good with a native transport of Netty or without a permit for a thread. The
+ * <p>The event loop reads until {@link #startThread}, and for good with a native transport of Netty or if no thread can be had. The
  * thread takes the socket from Netty, with the engine of TLS and the part of a record that has arrived. Netty's channel then serves only to close
  * the connection, from either side, and to tell of that.
  */
@@ -70,35 +73,55 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Leaves the event loop if a permit is free, and holds that until the connection ends. Call it there, when all writes have left. */
-    void startThread(String name, Semaphore permits) {
-        if (channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio && permits.tryAcquire()) {
-            channel.closeFuture().addListener(_ -> permits.release());
-            // Netty does this in a later task, so no handler is within a read then.
-            channel.deregister().addListener(_ -> {
-                if (channel.isOpen()) {
-                    takeSocket((SocketChannel) nio.ch(), name);
-                }
-            });
+    /** Leaves the event loop if a thread can be had, and holds its permit until the connection ends. Call it there, when all writes have left. */
+    void startThread(ThreadFactory threads, Semaphore permits) {
+        if (!(channel.unsafe() instanceof AbstractNioChannel.NioUnsafe nio) || !permits.tryAcquire()) {
+            return;
         }
+        CompletableFuture<Reads> handed = new CompletableFuture<>();
+        try {
+            threads.newThread(() -> readAll(handed)).start();
+        } catch (OutOfMemoryError noThread) {
+            LOG.warn(
+                    "no thread can be started for the connection from {}: {}",
+                    channel.remoteAddress(),
+                    noThread.toString());
+            permits.release();
+            return;
+        }
+        channel.closeFuture().addListener(_ -> {
+            permits.release();
+            handed.cancel(false);
+        });
+        // Netty does this in a later task, so no handler is within a read then.
+        channel.deregister().addListener(_ -> {
+            var _ = handed.completeAsync(() -> takeSocket((SocketChannel) nio.ch()), Runnable::run);
+        });
     }
 
-    private void takeSocket(SocketChannel socket, String name) {
-        boolean started = false;
+    private Reads takeSocket(SocketChannel socket) {
+        ByteBuffer arrived = ByteBuffer.allocate(PIECE_BYTES);
+        unread = arrived;
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls != null) {
+            channel.pipeline().remove(tls);
+        }
+        // It would write before a close.
+        channel.pipeline().remove(vertx.handler());
+        return new Reads(socket, tls == null ? null : tls.engine(), arrived);
+    }
+
+    private void readAll(CompletableFuture<Reads> handed) {
         try {
-            unread = ByteBuffer.allocate(PIECE_BYTES);
-            SslHandler tls = channel.pipeline().get(SslHandler.class);
-            if (tls != null) {
-                channel.pipeline().remove(tls);
+            Reads reads = handed.join();
+            reads.socket.configureBlocking(true);
+            while (reads.readPiece()) {
+                // A method that is called once is interpreted until its loop has run 60,000 times.
             }
-            // It would write before a close.
-            channel.pipeline().remove(vertx.handler());
-            Thread.ofPlatform().daemon().name(name).start(new Reads(socket, tls == null ? null : tls.engine(), unread));
-            started = true;
+        } catch (IOException | CancellationException ended) {
+            LOG.debug("connection from a peer: {}", ended.toString());
         } finally {
-            if (!started) {
-                var _ = channel.close();
-            }
+            var _ = channel.close();
         }
     }
 
@@ -112,7 +135,7 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
         }
     }
 
-    private final class Reads implements Runnable {
+    private final class Reads {
         private final SocketChannel socket;
         private final @Nullable SSLEngine engine;
         private final ByteBuffer arrived;
@@ -126,22 +149,8 @@ final class LinkReader extends ChannelInboundHandlerAdapter {
             plain = ByteBuffer.allocate(engine == null ? 0 : 2 * PIECE_BYTES);
         }
 
-        @Override
-        public void run() {
-            try {
-                socket.configureBlocking(true);
-                while (readPiece()) {
-                    // A method that is called once is interpreted until its loop has run 60,000 times.
-                }
-            } catch (IOException broken) {
-                LOG.debug("connection from a peer: {}", broken.toString());
-            } finally {
-                var _ = channel.close();
-            }
-        }
-
         /** False at the end of the connection. */
-        private boolean readPiece() throws IOException {
+        boolean readPiece() throws IOException {
             if (socket.read(arrived) < 0) {
                 return false;
             }

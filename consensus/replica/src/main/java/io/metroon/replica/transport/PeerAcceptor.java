@@ -13,6 +13,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -258,9 +259,13 @@ final class PeerAcceptor {
                 endIdentification();
                 identified.add(this);
                 frames.trust();
+                ThreadFactory threads = Thread.ofPlatform()
+                        .daemon()
+                        .name("metroon-" + hello.to() + "-from-" + caller)
+                        .factory();
                 LinkReader reader = new LinkReader(socket, this::read);
                 PeerLink.write(socket, PeerCodec.encodeHello(greeting.welcome(caller)))
-                        .onSuccess(_ -> reader.startThread("metroon-" + hello.to() + "-from-" + caller, readers));
+                        .onSuccess(_ -> reader.startThread(threads, readers));
                 onCall.accept(caller);
             }
         }

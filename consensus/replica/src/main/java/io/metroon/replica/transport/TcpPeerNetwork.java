@@ -125,7 +125,7 @@ public final class TcpPeerNetwork implements PeerNetwork {
                 : server.updateSSLOptions(tls.incoming()).mapEmpty();
     }
 
-    /** The event loop of all connections to and from other nodes. It reads only until a {@link LinkReader} takes over. */
+    /** The event loop of all connections to and from other nodes. Incoming ones mostly leave it after the greeting: see {@link LinkReader}. */
     public Context context() {
         return context;
     }

@@ -110,9 +110,11 @@ class PeerTlsTest {
     private static final class Inbox implements PeerNetwork.Receiver {
         final Queue<Integer> senders = new ConcurrentLinkedQueue<>();
         final Queue<byte[]> frames = new ConcurrentLinkedQueue<>();
+        volatile String reader = "";
 
         @Override
         public void onFrames(int from, List<byte[]> arrived) {
+            reader = Thread.currentThread().getName();
             synchronized (frames) {
                 frames.addAll(arrived);
             }
@@ -214,6 +216,7 @@ class PeerTlsTest {
         connect(first, 2, two);
 
         TcpPeerNetworkTest.assertWholeAfterBackPressure(first, 2, two.frames);
+        assertThat(two.reader).isEqualTo("metroon-2-from-1");
     }
 
     @Test

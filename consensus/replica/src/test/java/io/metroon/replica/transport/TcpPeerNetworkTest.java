@@ -63,7 +63,9 @@ class TcpPeerNetworkTest {
         final Queue<byte[]> frames = new ConcurrentLinkedQueue<>();
         final Queue<Integer> down = new ConcurrentLinkedQueue<>();
         final Queue<String> setBack = new ConcurrentLinkedQueue<>();
-        volatile Thread reader;
+        /** That of the last frames; at first the test's own. */
+        volatile Thread reader = Thread.currentThread();
+
         private final long durableLsn;
 
         Inbox() {
@@ -270,7 +272,7 @@ class TcpPeerNetworkTest {
         await().until(() -> {
             first.send(2, numbered(-1, 8));
             first.flush();
-            return ofSecond.reader != null && ofSecond.reader.getName().equals("metroon-2-from-1");
+            return ofSecond.reader.getName().equals("metroon-2-from-1");
         });
         return ofSecond.reader;
     }
@@ -289,7 +291,7 @@ class TcpPeerNetworkTest {
     }
 
     @Test
-    void connectionsBeyondTheBoundOfThreads_areReadByTheEventLoop_untilOthersEnd() throws Exception {
+    void aConnectionBeyondTheBoundOfThreads_isReadByTheEventLoop_andOneThatEndsFreesItsPermit() throws Exception {
         Inbox inbox = new Inbox();
         start(new NodeIdentity(CLUSTER, 2, store(2)), PeerSecret.NONE, inbox);
         Set<Thread> readers = new HashSet<>();
