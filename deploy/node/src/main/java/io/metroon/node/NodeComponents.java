@@ -543,6 +543,8 @@ final class NodeComponents {
         }
         network.close().toCompletionStage().toCompletableFuture().join();
         if (replica != null) {
+            // The apply thread must first end the entries that are chosen, whose bytes the core bounds.
+            namespace.stopWaitingForSpace();
             awaitShutdown(replica.shutdown());
         }
         surroundings.close();

@@ -302,6 +302,11 @@ public final class Namespace implements AutoCloseable {
         return !store.shortage().isEmpty();
     }
 
+    /** Lets commands go on although their rows can't be written, so that a node with a full disk can stop. On any thread. */
+    public void stopWaitingForSpace() {
+        store.stopWaiting();
+    }
+
     private RevisionedReply execute(long revision, long stampMillis, CommandCodec.Request request) {
         // Raising the feature level writes no rows. So an empty cluster needn't reserve space in each table for it.
         if (!(request.command() instanceof Command.RaiseLevel)) {

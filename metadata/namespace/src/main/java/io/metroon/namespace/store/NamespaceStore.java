@@ -78,6 +78,8 @@ public final class NamespaceStore implements View, AutoCloseable {
     /** Newest first. */
     private final Deque<Leaving> leaving = new ArrayDeque<>();
 
+    private final CompletableFuture<Void> stopping = new CompletableFuture<>();
+
     private int changes;
     private int rewrites;
     private StateHeader head = StateHeader.EMPTY;
@@ -244,8 +246,13 @@ public final class NamespaceStore implements View, AutoCloseable {
                 ? 0
                 : Math.max(recent.bytes(), leaving.getFirst().rows().bytes() / 2);
         if (bytes > memoryBytes) {
-            leaving.getFirst().written().join();
+            CompletableFuture.anyOf(leaving.getFirst().written(), stopping).join();
         }
+    }
+
+    /** Ends each wait of {@link #awaitRoom}, also those to come; on any thread. The caller must bound the commands that still follow. */
+    public void stopWaiting() {
+        stopping.complete(null);
     }
 
     /** Why a file for the rows in memory has failed and is being tried again; empty if none has. On any thread. */
