@@ -8,6 +8,8 @@ import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.lang.ArchRule;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
@@ -80,7 +82,11 @@ class LayersTest {
                 noClasses()
                         .should()
                         .callMethod(String.class, "formatted", Object[].class)
-                        .because("it writes numbers in the digits of the default locale"));
+                        .because("it writes numbers in the digits of the default locale"),
+                noClasses()
+                        .should()
+                        .callMethod(CompletableFuture.class, "delayedExecutor", long.class, TimeUnit.class)
+                        .because("it uses the common pool, which an application that embeds Metroon may block"));
     }
 
     @Test

@@ -35,7 +35,8 @@ public class ClusterAdmin {
     private static final Set<Verdict> TRANSIENT =
             EnumSet.of(Verdict.NO_LEADER, Verdict.CHANGE_PENDING, Verdict.QUORUM_NOT_LIVE, Verdict.NO_ELIGIBLE_LEADER);
     private static final long RETRY_NANOS_MAX = TimeUnit.SECONDS.toNanos(2);
-    private static final Executor RETRY_DELAY = CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS);
+    private static final Executor RETRY_DELAY =
+            CompletableFuture.delayedExecutor(50, TimeUnit.MILLISECONDS, Runnable::run);
     private static final Duration VISIBLE_WITHIN = Duration.ofSeconds(1);
 
     private volatile @Nullable Replica<RevisionedReply> replica;
