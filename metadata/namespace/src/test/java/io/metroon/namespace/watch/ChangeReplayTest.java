@@ -197,13 +197,18 @@ class ChangeReplayTest {
             return path.names().size() < top.names().size();
         }
 
-        /** Lists a directory where it should be. If another one is there now, a later change tells why. */
+        /**
+         * Lists a directory where it should be. If another one is there now, a later change tells why. Its own entry stays, since the same
+         * path may lead to it through another parent by now, and the newer version would hide that move.
+         */
         private void listEntries(Known directory) {
             FilePath path = path(directory);
             if (path != null
                     && tester.ask(new Query.GetStat(path, false, false)) instanceof Reply.Stated now
                     && now.stat().inode() == directory.stat().inode()) {
-                list(directory.parent(), path);
+                entries.computeIfPresent(
+                        now.stat().inode(), (_, known) -> new Known(known.parent(), known.path(), known.stat(), true));
+                listBelow(now.stat(), path);
             }
         }
 
@@ -223,6 +228,10 @@ class ChangeReplayTest {
             }
             Stat stat = found.stat();
             entries.put(stat.inode(), new Known(parent, path, stat, true));
+            listBelow(stat, path);
+        }
+
+        private void listBelow(Stat stat, FilePath path) {
             if (stat.type() == EntryType.DIRECTORY) {
                 Reply.Listed page = (Reply.Listed) tester.ask(new Query.GetPage(path, 1_000, null, null));
                 entries.values().removeIf(entry -> entry.parent() == stat.inode());
