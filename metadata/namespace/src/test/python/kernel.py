@@ -223,7 +223,8 @@ def remove_all(path):
         os.close(directory)
         os.umask(umask)
     os.seteuid(0)
-    shutil.rmtree(path)
+    # The path may lead through a symlink in the tree that it names.
+    shutil.rmtree(os.path.realpath(path))
 
 
 def rename(old, new, flags):
