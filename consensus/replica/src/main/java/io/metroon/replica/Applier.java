@@ -120,10 +120,16 @@ final class Applier<R> {
         return epoch;
     }
 
-    /** Applies consecutive entries; {@code snapshotDue} runs right after each entry at which a snapshot is due. */
+    /**
+     * Applies consecutive entries, until the state machine {@linkplain StateMachine#hasStopped has stopped}. {@code snapshotDue} runs right
+     * after each entry at which a snapshot is due.
+     */
     List<Result<R>> apply(List<Entry> entries, Runnable snapshotDue) {
         List<Result<R>> results = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
+            if (machine.hasStopped()) {
+                break;
+            }
             if (entry.slot() <= slot) {
                 continue;
             }

@@ -77,6 +77,14 @@ public interface StateMachine<R> {
         return false;
     }
 
+    /**
+     * Whether it takes no more entries, because the node stops. They stay in the log for the next start. Never true before the replica
+     * has opened, and never false again.
+     */
+    default boolean hasStopped() {
+        return false;
+    }
+
     /** A majority has another state. Until {@link #rebuilt}, a restart must not continue with this one, however the process ends. */
     default void foundWrong() {}
 

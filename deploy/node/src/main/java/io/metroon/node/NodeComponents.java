@@ -543,7 +543,7 @@ final class NodeComponents {
         }
         network.close().toCompletionStage().toCompletableFuture().join();
         if (replica != null) {
-            // The apply thread must first end the entries that are chosen, whose bytes the core bounds.
+            // The shutdown waits for the apply thread.
             namespace.stopWaitingForSpace();
             awaitShutdown(replica.shutdown());
         }

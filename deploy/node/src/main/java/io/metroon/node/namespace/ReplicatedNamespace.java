@@ -474,6 +474,11 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     @Override
+    public boolean hasStopped() {
+        return namespace.isOverfull();
+    }
+
+    @Override
     public RevisionedReply apply(long slot, long stampMillis, byte[] command) {
         RevisionedReply reply = failures.attempt(slot, () -> namespace.apply(slot, stampMillis, command))
                 .orElse(null);

@@ -302,9 +302,14 @@ public final class Namespace implements AutoCloseable {
         return !store.shortage().isEmpty();
     }
 
-    /** Lets commands go on although their rows can't be written, so that a node with a full disk can stop. On any thread. */
+    /** Lets a command go on although its rows can't be written, so that a node with a full disk can stop. On any thread. */
     public void stopWaitingForSpace() {
         store.stopWaiting();
+    }
+
+    /** Whether a command has {@linkplain #stopWaitingForSpace gone on without space}. Apply no further one then. Apply thread. */
+    public boolean isOverfull() {
+        return store.isOverfull();
     }
 
     private RevisionedReply execute(long revision, long stampMillis, CommandCodec.Request request) {

@@ -80,6 +80,7 @@ public final class NamespaceStore implements View, AutoCloseable {
 
     private final CompletableFuture<Void> stopping = new CompletableFuture<>();
 
+    private boolean overfull;
     private int changes;
     private int rewrites;
     private StateHeader head = StateHeader.EMPTY;
@@ -247,12 +248,18 @@ public final class NamespaceStore implements View, AutoCloseable {
                 : Math.max(recent.bytes(), leaving.getFirst().rows().bytes() / 2);
         if (bytes > memoryBytes) {
             CompletableFuture.anyOf(leaving.getFirst().written(), stopping).join();
+            overfull |= !leaving.getFirst().written().isDone();
         }
     }
 
-    /** Ends each wait of {@link #awaitRoom}, also those to come; on any thread. The caller must bound the commands that still follow. */
+    /** Ends each wait of {@link #awaitRoom}, also those to come; on any thread. */
     public void stopWaiting() {
         stopping.complete(null);
+    }
+
+    /** Whether {@link #awaitRoom} has ever returned without room. Nothing bounds the memory of further commands then. */
+    public boolean isOverfull() {
+        return overfull;
     }
 
     /** Why a file for the rows in memory has failed and is being tried again; empty if none has. On any thread. */
