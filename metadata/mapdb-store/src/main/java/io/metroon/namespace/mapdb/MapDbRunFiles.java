@@ -16,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -278,7 +277,7 @@ public final class MapDbRunFiles implements RunFiles {
 
     @Override
     public void discard(SortedRows run) throws IOException {
-        delete(List.of((RunFile) run));
+        delete((RunFile) run);
     }
 
     /** Leaves the directory as it is until {@link #release}, but for new runs: a commit is not durable. For a start that may be refused. */
@@ -321,9 +320,8 @@ public final class MapDbRunFiles implements RunFiles {
         List<RunFile> left = new ArrayList<>();
         for (RunFile run : unused) {
             try {
-                delete(List.of(run));
-            } catch (IOException e) {
-                LOG.warn("can't delete {}: {}", run.path(), String.valueOf(e));
+                delete(run);
+            } catch (IOException logged) {
                 left.add(run);
             }
         }
@@ -378,14 +376,18 @@ public final class MapDbRunFiles implements RunFiles {
         }
     }
 
-    private synchronized void delete(Collection<RunFile> unused) throws IOException {
-        for (RunFile run : unused) {
+    /** Logs a failure, since merges and commits go on without telling anybody. */
+    private synchronized void delete(RunFile run) throws IOException {
+        try {
             run.delete();
-            deleted++;
-            deletedMappings.add(run, run.bytes());
-            if (Files.exists(run.aside())) {
-                leftovers.add(run.aside());
-            }
+        } catch (IOException e) {
+            LOG.warn("can't delete {}: {}", run.path(), String.valueOf(e));
+            throw e;
+        }
+        deleted++;
+        deletedMappings.add(run, run.bytes());
+        if (Files.exists(run.aside())) {
+            leftovers.add(run.aside());
         }
     }
 

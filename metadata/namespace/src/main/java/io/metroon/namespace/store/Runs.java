@@ -188,7 +188,7 @@ final class Runs {
             discard(ofFailedCommits);
             ofFailedCommits.clear();
         } catch (IOException e) {
-            // This commit holds, and the next one tries again.
+            // The files have said so. This commit holds, and the next one tries again.
         }
     }
 
