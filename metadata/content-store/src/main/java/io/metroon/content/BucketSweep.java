@@ -3,17 +3,11 @@ package io.metroon.content;
 import io.metroon.content.ContentStore.Sweep;
 import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The requests that an idle node sends to the bucket. Each node checks its access every ten sweeps. Every sixty, and at least each hour,
@@ -24,16 +18,14 @@ import org.jspecify.annotations.Nullable;
 public final class BucketSweep {
     private static final int SWEEPS_PER_CHECK = 10;
     private static final int SWEEPS_PER_PART = 60;
-    private static final int PARTS = 256;
+    private static final int PARTS = PartCounts.PARTS;
 
     /** Each missing chunk of a part costs a request. */
     private static final int REPEATS_MAX = 4;
 
     private final long sweepMillis;
     private final long partMillis;
-    private final AtomicLongArray missing = new AtomicLongArray(PARTS);
-    private @Nullable Path file;
-    private Consumer<String> warnings = unheard -> {};
+    private final PartCounts missing = new PartCounts("lost objects");
     private long checkedMillis;
     private long comparedSlot;
     private int lastRepeated;
@@ -50,21 +42,8 @@ public final class BucketSweep {
      *
      * @param warnings is told if the file fails. The comparisons go on without it
      */
-    public synchronized void keepIn(Path counts, Consumer<String> warnings) {
-        file = counts;
-        this.warnings = warnings;
-        try {
-            ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(counts));
-            if (bytes.capacity() != PARTS * Long.BYTES) {
-                throw new IOException("it has " + bytes.capacity() + " bytes");
-            }
-            IntStream.range(0, PARTS).forEach(part -> missing.set(part, Math.max(0, bytes.getLong())));
-        } catch (NoSuchFileException none) {
-            // No chunk has been missed yet.
-        } catch (IOException e) {
-            warnings.accept("the counts of lost objects in " + counts + " can't be read (" + e
-                    + "); \"metroon fsck\" finds such objects");
-        }
+    public void keepIn(Path counts, Consumer<String> warnings) {
+        missing.keepIn(counts, warnings);
     }
 
     /** Does what is due. Chunks are rightly absent while they are {@code moving}. */
@@ -107,21 +86,8 @@ public final class BucketSweep {
     }
 
     private synchronized void count(int part, Sweep found) {
-        long before = missing.get(part);
         // A chunk whose lookup has failed may still be missing.
-        missing.set(part, Math.max(found.missing(), Math.min(before, found.lacking())));
-        Path counts = file;
-        if (counts != null && missing.get(part) != before) {
-            ByteBuffer bytes = ByteBuffer.allocate(PARTS * Long.BYTES);
-            IntStream.range(0, PARTS).mapToLong(missing::get).forEach(bytes::putLong);
-            try {
-                // In place, which needs no room on a full disk.
-                Files.write(counts, bytes.array(), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-            } catch (IOException e) {
-                warnings.accept("the counts of lost objects can't be written to " + counts + " (" + e
-                        + "), so a restart will forget them");
-            }
-        }
+        missing.set(part, Math.max(found.missing(), Math.min(missing.get(part), found.lacking())));
     }
 
     /** Holdings with which a store sweeps on any node. Garbage stays garbage, so any node may delete it. */
@@ -153,6 +119,6 @@ public final class BucketSweep {
 
     /** The chunks that the last comparison of each part has missed. */
     public long missing() {
-        return IntStream.range(0, PARTS).mapToLong(missing::get).sum();
+        return missing.sum();
     }
 }

@@ -92,6 +92,11 @@ public record NodeDirectory(Path root) {
         return root.resolve("scrub-position");
     }
 
+    /** How many chunks that scrub could not repair in each part of a place, such as {@code bucket}. */
+    public Path scrubDamage(String place) {
+        return root.resolve("scrub-damage-" + place);
+    }
+
     /** The node's log messages. */
     public Path nodeLog() {
         return root.resolve("node.log");

@@ -2,6 +2,8 @@ package io.metroon.node.content;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Sweep;
+import io.metroon.content.PartCounts;
+import java.nio.file.Path;
 import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -13,7 +15,7 @@ public final class ContentCounts {
     private final long[] missingOnce = new long[Backlog.PARTS];
     private final long[] missingTwice = new long[Backlog.PARTS];
     private final long[] deadlinesMillis = new long[Backlog.PARTS];
-    private final long[] damaged = new long[Backlog.PARTS];
+    private final PartCounts damaged = new PartCounts("damaged chunks");
     private long collected;
     private long fetched;
     private long repaired;
@@ -32,21 +34,28 @@ public final class ContentCounts {
         deadlinesMillis[part] = found.nextDeadlineMillis();
     }
 
-    /** Only a scrub of the whole part can tell that earlier damage is gone. */
-    synchronized void scrubbed(int part, ContentStore.Scrub found, boolean whole) {
-        if (found.repaired() > 0 || found.damaged() > damaged[part]) {
+    /** Only a scrub of the whole part can tell that earlier damage is gone. For the scrub's thread, and blocks. */
+    void scrubbed(int part, ContentStore.Scrub found, boolean whole) {
+        if (found.repaired() > 0 || found.damaged() > damaged.get(part)) {
             LOG.error(
                     "scrub of part {}: {} chunks that were damaged or not here yet were fetched, {} could not be repaired",
                     part,
                     found.repaired(),
                     found.damaged());
         }
-        repaired += found.repaired();
-        damaged[part] = whole ? found.damaged() : Math.max(damaged[part], found.damaged());
+        synchronized (this) {
+            repaired += found.repaired();
+        }
+        // Without the lock, which event loops take.
+        damaged.set(part, whole ? found.damaged() : Math.max(damaged.get(part), found.damaged()));
     }
 
-    synchronized void forgetDamage() {
-        Arrays.fill(damaged, 0);
+    /** Forgets the damage, also in its former file, and goes on with the counts of this one. For the scrub's thread, and blocks. */
+    void keepDamageIn(Path file) {
+        for (int part = 0; part < Backlog.PARTS; part++) {
+            damaged.set(part, 0);
+        }
+        damaged.keepIn(file, LOG::warn);
     }
 
     /** Whether a sweep has seen an unused chunk whose deadline is in this span of the log clock. */
@@ -92,7 +101,7 @@ public final class ContentCounts {
     }
 
     /** Chunks that the last scrub of each part could not repair. */
-    public synchronized long damaged() {
-        return Arrays.stream(damaged).sum();
+    public long damaged() {
+        return damaged.sum();
     }
 }

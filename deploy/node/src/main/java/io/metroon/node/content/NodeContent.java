@@ -236,7 +236,7 @@ public final class NodeContent {
         duties.repeat("packing", sweepMillis, packer::round);
         if (config.content().scrubBytesPerSecond() > 0) {
             Scrubber scrubber = new Scrubber(
-                    new NodeDirectory(config.data()).scrubPosition(),
+                    new NodeDirectory(config.data()),
                     config.content(),
                     store,
                     () -> store.placement().kind(),

@@ -5,15 +5,17 @@ import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.HeldChunks;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 
-/** Reads chunks back at a limited rate to find damage. Many terabytes take longer than a node runs, so it notes its place. For one thread. */
+/** Reads chunks back at a limited rate to find damage. Many terabytes take longer than a node runs, so it notes its place and what it has found. For one thread. */
 final class Scrubber implements ContentStore.Pace {
     private static final int UNKNOWN = -1;
     private static final long POSITION_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -25,6 +27,7 @@ final class Scrubber implements ContentStore.Pace {
     private static final int PAUSE_SWEEPS_MAX = 60;
     private static final long PAUSE_MILLIS_MAX = TimeUnit.HOURS.toMillis(1);
 
+    private final NodeDirectory home;
     private final Path position;
     private final ContentSettings settings;
     private final ContentStore store;
@@ -45,19 +48,26 @@ final class Scrubber implements ContentStore.Pace {
     private Placement.Kind scrubbedPlace;
 
     Scrubber(
-            Path position,
+            NodeDirectory home,
             ContentSettings settings,
             ContentStore store,
             Supplier<Placement.Kind> place,
             ContentStore.Holdings holdings,
             ContentCounts counts) {
-        this.position = position;
+        this.home = home;
+        position = home.scrubPosition();
         this.settings = settings;
         this.store = store;
         this.place = place;
         scrubbedPlace = place.get();
         this.holdings = holdings;
         this.counts = counts;
+        counts.keepDamageIn(damageFile());
+    }
+
+    /** One for each place, since the content may move while this node is down. */
+    private Path damageFile() {
+        return home.scrubDamage(scrubbedPlace.name().toLowerCase(Locale.ROOT));
     }
 
     /**
@@ -109,7 +119,7 @@ final class Scrubber implements ContentStore.Pace {
         Placement.Kind now = place.get();
         if (now != scrubbedPlace) {
             scrubbedPlace = now;
-            counts.forgetDamage();
+            counts.keepDamageIn(damageFile());
         }
     }
 

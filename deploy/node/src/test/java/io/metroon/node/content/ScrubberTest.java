@@ -8,6 +8,7 @@ import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.HeldChunks;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.NodeDirectory;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class ScrubberTest {
 
     private final Map<Integer, Scrub> foundInPart = new HashMap<>();
     private final List<Integer> partsRead = new ArrayList<>();
-    private final ContentCounts counts = new ContentCounts();
+    private ContentCounts counts = new ContentCounts();
     private int failsOnceIn = -1;
     private int losesLeadIn = -1;
     private boolean leads = true;
@@ -71,7 +72,7 @@ class ScrubberTest {
 
     @Test
     void afterARoundThatBeganBeforeARestart_thePauseIsOneSweep() throws IOException {
-        Files.write(directory.resolve("position"), new byte[] {(byte) 0x80});
+        Files.write(directory.resolve("scrub-position"), new byte[] {(byte) 0x80});
         Scrubber scrubber = scrubber(MINUTE);
 
         assertThat(pauseAfter(scrubber, MINUTE)).isEqualTo(MINUTE);
@@ -131,7 +132,7 @@ class ScrubberTest {
     @ParameterizedTest
     @CsvSource({"false, true", "true, false"})
     void aNodeThatCannotRead_keepsItsPosition(boolean leading, boolean ready) throws IOException {
-        Path position = Files.write(directory.resolve("position"), new byte[] {(byte) 0x80});
+        Path position = Files.write(directory.resolve("scrub-position"), new byte[] {(byte) 0x80});
         leads = leading;
         storeIsReady = ready;
 
@@ -153,6 +154,39 @@ class ScrubberTest {
         scrubber.round();
 
         assertThat(counts.damaged()).isZero();
+    }
+
+    @Test
+    void damage_outlastsARestart_untilItsPartIsReadAgain() throws IOException {
+        foundInPart.put(3, new Scrub(0, 0, 2));
+        scrubber(MINUTE).round();
+        foundInPart.clear();
+
+        Scrubber restarted = restart();
+        assertThat(counts.damaged()).isEqualTo(2);
+
+        restarted.round();
+        restart();
+        assertThat(counts.damaged()).isZero();
+    }
+
+    @Test
+    void damageOnTheDisks_outlastsARestart_unlessTheContentHasMovedMeanwhile() throws IOException {
+        place = Placement.Kind.DISKS;
+        foundInPart.put(3, new Scrub(0, 0, 1));
+        scrubber(MINUTE).round();
+        restart();
+        assertThat(counts.damaged()).isOne();
+
+        place = Placement.Kind.BUCKET;
+        restart();
+
+        assertThat(counts.damaged()).isZero();
+    }
+
+    private Scrubber restart() {
+        counts = new ContentCounts();
+        return scrubber(MINUTE);
     }
 
     @Test
@@ -185,7 +219,7 @@ class ScrubberTest {
                 new Class<?>[] {ContentStore.class},
                 (self, method, arguments) -> scrub((int) arguments[0], (ContentStore.Holdings) arguments[1]));
         return new Scrubber(
-                directory.resolve("position"), settings, store, () -> place, new OneChunkInEachPart(), counts);
+                new NodeDirectory(directory), settings, store, () -> place, new OneChunkInEachPart(), counts);
     }
 
     /** As a bucket does it: the leader reads, and stops without a word when it no longer leads. */
