@@ -5,6 +5,7 @@ import io.metroon.cli.console.Unfinished;
 import io.metroon.consensus.Hash128;
 import io.metroon.content.ChunkBytes;
 import io.metroon.content.ChunkDirectory;
+import io.metroon.content.ContentStoreException;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.localcluster.BackupCheck.ChunkTotal;
@@ -298,12 +299,24 @@ public record Restore(
                                     + location + "'");
                 }
                 return lacking;
-            } catch (IOException | LocalClusterException e) {
+            } catch (IOException | LocalClusterException | RuntimeException e) {
                 if (joined) {
-                    store.leave();
+                    leave(store, e);
                 }
                 throw e;
             }
+        }
+    }
+
+    /** Keeps the failure of the restore as the one that is reported. */
+    private static void leave(SharedStore store, Exception failure) {
+        try {
+            store.leave();
+        } catch (ContentStoreException e) {
+            failure.addSuppressed(new IOException(
+                    "the bucket may still name the unfinished cluster, and then no other deletes chunks there until"
+                            + " \"metroon space take-over\": " + e.getMessage(),
+                    e));
         }
     }
 

@@ -19,6 +19,7 @@ import io.metroon.client.Versions;
 import io.metroon.content.Hashes;
 import io.metroon.content.ObjectStore;
 import io.metroon.content.Transfers;
+import io.metroon.content.s3.FaultyLink;
 import io.metroon.localcluster.released.BucketServer;
 import io.metroon.node.MetroonNode;
 import io.metroon.node.archive.Archive;
@@ -289,6 +290,23 @@ class ArchiveCommandsTest {
             assertThat(run("restore", archive, "--data", data, "--nodes", "1", "--bucket", s3.location()))
                     .startsWith("0 ");
             assertThat(run("fsck", "--read")).startsWith("0 ");
+        }
+    }
+
+    @Test
+    void aFailedRestore_thatCantLeaveTheBucket_saysSo_andWhyItFailed() throws Exception {
+        try (BucketServer s3 = BucketServer.start(vertx, temporary);
+                FaultyLink link = new FaultyLink(URI.create(s3.endpoint()).getPort())) {
+            String archive = archivedWithDamageIn(s3, true);
+            String data = temporary.resolve("restored").toString();
+            String bucket = s3.location().replace(s3.endpoint(), link.url());
+            link.error = head -> head.matches("(?s)PUT [^? ]*/\\p{XDigit}{64}-.*")
+                    ? "403 NoChunksWanted"
+                    : link.ofChunks("PUT") > 0 ? "403 AccessDenied" : "";
+
+            assertThat(run("restore", archive, "--data", data, "--nodes", "1", "--bucket", bucket))
+                    .startsWith("1 ")
+                    .contains("NoChunksWanted", "The clean-up failed too", "metroon space take-over");
         }
     }
 

@@ -1,6 +1,7 @@
 package io.metroon.localcluster.command;
 
 import io.metroon.cli.MetroonCommand;
+import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.localcluster.ClusterDirectory;
 import io.metroon.localcluster.LocalClusterException;
@@ -37,8 +38,21 @@ abstract class LocalCommand implements Callable<Integer>, MetroonCommand {
             run(out);
             return ExitCode.DONE;
         } catch (LocalClusterException e) {
+            tellLeftovers(e, out);
             out.failure(e);
             return exitCode(e.kind());
+        } catch (IOException | RuntimeException e) {
+            tellLeftovers(e, out);
+            throw e;
+        }
+    }
+
+    /** What a failed command could not remove may be large, or have files and keys in plain. */
+    private static void tellLeftovers(Exception failure, Output out) {
+        for (Throwable suppressed : failure.getSuppressed()) {
+            if (suppressed instanceof IOException cleanUp) {
+                out.progress("The clean-up failed too: " + ErrorReporter.oneLine(ErrorReporter.sentence(cleanUp)));
+            }
         }
     }
 
