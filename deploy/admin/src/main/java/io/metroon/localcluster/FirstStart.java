@@ -199,9 +199,12 @@ public final class FirstStart {
         requireEmpty();
         Cluster cluster = client.blocking().cluster();
         requireAdmissible(cluster, replaced);
-        boolean replacesLearner = cluster.nodes().stream()
-                .anyMatch(node -> node.id().equals(String.valueOf(replaced))
-                        && node.membership().role().equals("learner"));
+        Optional<Cluster.Membership> before = cluster.nodes().stream()
+                .filter(node -> node.id().equals(String.valueOf(replaced)))
+                .map(Cluster.Node::membership)
+                .findAny();
+        boolean replacesLearner =
+                before.filter(member -> member.role().equals("learner")).isPresent();
         StoreId identity = founding.cluster().formatNewcomer(config.node(), config.data(), epochToJoinFrom(cluster));
         if (cluster.nodes().stream().anyMatch(node -> node.alarms().contains(NodeContent.KEEPS_CHUNKS_ALARM))) {
             empty.keepChunks();
@@ -210,7 +213,7 @@ public final class FirstStart {
                 config.node(),
                 identity.toString(),
                 learner || replacesLearner ? ClusterChange.Role.LEARNER : ClusterChange.Role.JOINING,
-                0,
+                before.map(Cluster.Membership::priority).orElse(0),
                 config.own().peer().toString(),
                 config.own().http().toString());
         try {

@@ -325,9 +325,11 @@ class SeveralMachinesTest {
                         .until(() -> seen(client, 2).membership().role().equals("voter"));
 
                 machines.firstStart(3).join(client, null, LossConsent.NONE, true, line -> {});
+                client.blocking().change(new ClusterChange.SetPriority(3, 5));
                 machines.wipe(3);
                 machines.firstStart(3).join(client, 3, LossConsent.NONE, false, line -> {});
                 assertThat(seen(client, 3).membership().role()).isEqualTo("learner");
+                assertThat(seen(client, 3).membership().priority()).isEqualTo(5);
             }
             machines.stop(1);
             machines.stop(2);
