@@ -235,14 +235,7 @@ class TcpPeerNetworkTest {
             TcpPeerNetwork second = start(2, inbox);
             connect(first, 2, inbox);
 
-            Runnable release = block(first);
-            try {
-                first.send(2, numbered(0, 8));
-                first.flush();
-                assertNumbered(inbox, 1);
-            } finally {
-                release.run();
-            }
+            assertArrivesWhileBusy(first, first, inbox);
             started.remove(second);
             second.close().await();
         } finally {
@@ -257,11 +250,15 @@ class TcpPeerNetworkTest {
         TcpPeerNetwork second = start(2, inbox);
         awaitReader(first, inbox);
 
-        Runnable release = block(second);
+        assertArrivesWhileBusy(second, first, inbox);
+    }
+
+    private static void assertArrivesWhileBusy(TcpPeerNetwork busy, TcpPeerNetwork first, Inbox ofSecond) {
+        Runnable release = block(busy);
         try {
             first.send(2, numbered(0, 8));
             first.flush();
-            assertNumbered(inbox, 1);
+            assertNumbered(ofSecond, 1);
         } finally {
             release.run();
         }
