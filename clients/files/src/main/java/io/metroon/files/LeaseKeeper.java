@@ -274,14 +274,10 @@ final class LeaseKeeper {
     boolean mustRepeat(Outcome outcome) {
         MetroonException failure = Calls.failure(outcome);
         if (Waits.isRefusal(failure, ErrorCode.EAUTH)) {
-            pauseForLogin();
+            pauseEndNanos = nanoClock.getAsLong() + RENEW_NANOS;
             return true;
         }
         return failure instanceof RefusedException refused ? refused.is(ErrorCode.ENOSPC) : failure != null;
-    }
-
-    void pauseForLogin() {
-        pauseEndNanos = nanoClock.getAsLong() + RENEW_NANOS;
     }
 
     boolean pausesReleases() {

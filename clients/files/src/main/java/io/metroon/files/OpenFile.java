@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -44,6 +45,10 @@ public final class OpenFile implements AutoCloseable {
 
     private static final long POLL_MILLIS_MAX = 50;
 
+    /** The refusals of a handle that say nothing about the file: a limit of leases or handles, a full disk, a token that may be replaced. */
+    private static final Set<ErrorCode> PASSING =
+            Set.of(ErrorCode.ENOSPC, ErrorCode.E2BIG, ErrorCode.EAGAIN, ErrorCode.EAUTH);
+
     private final OpenFiles files;
     private final Calls calls;
     private final SharedFile file;
@@ -59,6 +64,8 @@ public final class OpenFile implements AutoCloseable {
 
     private volatile @Nullable OpenHandle handle;
     private @Nullable CompletableFuture<OpenHandle> opening;
+    /** The path at which its last request for a handle has not found the file. */
+    private volatile @Nullable MetroonPath missedAt;
     /** Why writes were lost that may have been its own. It then writes no more, since that would leave a gap. */
     private @Nullable MetroonException lostWrite;
     /** A loss in the file that its next flush reports. */
@@ -801,26 +808,38 @@ public final class OpenFile implements AutoCloseable {
                 return CompletableFuture.completedFuture(handle);
             }
             if (opening == null || opening.isCompletedExceptionally()) {
-                opening = adopting(files.leases.open(path, OpenOptions.READ));
+                opening = adopting(files.leases.open(path, OpenOptions.READ), path);
             }
             return opening;
         }
     }
 
-    /** Takes the handle that an open brings. A lasting open asks again if that gets no answer, or its login is refused. */
-    CompletableFuture<OpenHandle> adopting(CompletableFuture<LeaseKeeper.Opened> asked) {
+    /** Takes the handle that an open brings. A lasting open asks again unless it was refused for good. */
+    CompletableFuture<OpenHandle> adopting(CompletableFuture<LeaseKeeper.Opened> asked, MetroonPath path) {
         return asked.whenComplete((opened, failure) -> {
+                    missedAt = null;
                     if (failure == null || !lasting || closed) {
                         return;
                     }
-                    if (Waits.isRefusal(Waits.cause(failure), ErrorCode.EAUTH)) {
-                        files.leases.pauseForLogin();
-                        files.repeatSoon(() -> files.holdSoon(this));
-                    } else if (!(Waits.cause(failure) instanceof RefusedException)) {
+                    if (!(Waits.cause(failure) instanceof RefusedException refused)) {
                         files.holdSoon(this);
+                    } else if (refused.is(ErrorCode.ESTALE)) {
+                        missedAt = path;
+                        files.holdLater(this);
+                    } else if (PASSING.stream().anyMatch(refused::is)) {
+                        files.holdLater(this);
                     }
                 })
                 .thenApply(this::adopt);
+    }
+
+    /** Whether it has a path for a handle to be asked by. One that has missed the file would cost a log entry each time. Call it without the monitor. */
+    boolean mayBeFound() {
+        try {
+            return !Objects.equals(located(), missedAt);
+        } catch (RuntimeException notKnownNow) {
+            return false;
+        }
     }
 
     /** Takes a new handle, unless it needs none any more. Returns the one that counts. */

@@ -23,6 +23,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -69,6 +71,9 @@ public final class OpenFiles implements AutoCloseable {
     static final long UNHELD_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** How long it waits for the handle of a larger file. Reads may work without a majority, and handles don't. */
     private static final long HOLD_MILLIS = 500;
+
+    /** How often those that were refused a handle ask again. */
+    private static final long REFUSED_NANOS = TimeUnit.SECONDS.toNanos(5);
 
     private static final int REPLACEMENTS_MAX = 8;
 
@@ -109,6 +114,11 @@ public final class OpenFiles implements AutoCloseable {
 
     /** The lasting opens without a handle, and since when. */
     private final Map<OpenFile, Long> unheld = new LinkedHashMap<>();
+
+    /** Those that were refused one. They wait apart, since an unheld open that is due makes the younger ones take handles too. */
+    private final Set<OpenFile> refused = new LinkedHashSet<>();
+
+    private long refusedSinceNanos;
 
     /** The unlocks and closes that a tick is to send again. */
     private final List<Runnable> repetitions = new ArrayList<>();
@@ -328,20 +338,39 @@ public final class OpenFiles implements AutoCloseable {
         tickSoon();
     }
 
-    /** When the oldest open is due, the younger ones share its log entry. Call it without the monitor. */
-    private void holdDue() {
-        List<OpenFile> due;
-        synchronized (calls.monitor) {
-            long now = nanoClock.getAsLong();
-            if (unheld.isEmpty() || now - unheld.values().iterator().next() < UNHELD_NANOS) {
-                return;
-            }
-            due = unheld.entrySet().stream()
+    void holdLater(OpenFile open) {
+        if (refused.isEmpty()) {
+            refusedSinceNanos = nanoClock.getAsLong();
+        }
+        refused.add(open);
+        tickSoon();
+    }
+
+    /** When the oldest open is due, the younger ones share its log entry. */
+    private List<OpenFile> takeDue(long now) {
+        List<OpenFile> due = new ArrayList<>();
+        if (!unheld.isEmpty() && now - unheld.values().iterator().next() >= UNHELD_NANOS) {
+            unheld.entrySet().stream()
                     .takeWhile(since -> now - since.getValue() >= TimeUnit.MILLISECONDS.toNanos(TICK_MILLIS))
-                    .map(Map.Entry::getKey)
-                    .toList();
+                    .forEach(since -> due.add(since.getKey()));
             due.forEach(unheld::remove);
         }
+        if (now - refusedSinceNanos >= REFUSED_NANOS) {
+            due.addAll(refused);
+            refused.clear();
+        }
+        return due;
+    }
+
+    /** Call it without the monitor. */
+    private void holdDue(List<OpenFile> opens) {
+        Map<Boolean, List<OpenFile>> found = opens.stream().collect(Collectors.partitioningBy(OpenFile::mayBeFound));
+        synchronized (calls.monitor) {
+            found.getOrDefault(false, List.of()).stream()
+                    .filter(OpenFile::lacksHandle)
+                    .forEach(this::holdLater);
+        }
+        List<OpenFile> due = found.getOrDefault(true, List.of());
         CompletableFuture<?> unused = CompletableFuture.allOf(hold(due).toArray(CompletableFuture[]::new))
                 .whenComplete((held, failure) -> {
                     if (failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE)) {
@@ -372,7 +401,7 @@ public final class OpenFiles implements AutoCloseable {
             if (!paths.isEmpty()) {
                 Iterator<CompletableFuture<LeaseKeeper.Opened>> answers =
                         leases.openAll(List.copyOf(paths.values())).iterator();
-                paths.keySet().forEach(open -> held.add(open.adopting(answers.next())));
+                paths.forEach((open, path) -> held.add(open.adopting(answers.next(), path)));
             }
         }
         return held;
@@ -557,6 +586,7 @@ public final class OpenFiles implements AutoCloseable {
     void closed(SharedFile file, OpenFile open) {
         file.opens.remove(open);
         unheld.remove(open);
+        refused.remove(open);
         credits.forget(open);
         if (file.opens.isEmpty()) {
             byInode.remove(file.known().inode(), file);
@@ -844,7 +874,7 @@ public final class OpenFiles implements AutoCloseable {
         if (timer != null
                 && !ticking
                 && !closed
-                && (leases.isActive() || !unheld.isEmpty() || !repetitions.isEmpty())) {
+                && (leases.isActive() || !unheld.isEmpty() || !refused.isEmpty() || !repetitions.isEmpty())) {
             ticking = true;
             var unused = timer.schedule(this::tick, TICK_MILLIS, TimeUnit.MILLISECONDS);
         }
@@ -852,6 +882,7 @@ public final class OpenFiles implements AutoCloseable {
 
     /** Sends old buffers, and looks after the lease and the lasting opens. */
     void tick() {
+        List<OpenFile> lacking;
         synchronized (calls.monitor) {
             ticking = false;
             tickSoon();
@@ -871,8 +902,11 @@ public final class OpenFiles implements AutoCloseable {
                 repetitions.clear();
                 due.forEach(Runnable::run);
             }
+            lacking = takeDue(now);
         }
-        holdDue();
+        if (!lacking.isEmpty()) {
+            holdDue(lacking);
+        }
     }
 
     private void requireOpen() {

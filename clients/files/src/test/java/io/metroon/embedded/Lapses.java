@@ -6,6 +6,11 @@ import java.time.Duration;
 public final class Lapses {
     private Lapses() {}
 
+    /** One on which no lease ends by itself. */
+    public static InMemoryNode nodeWithAStoppedClock() {
+        return InMemoryNode.start(() -> 0);
+    }
+
     /** Lets the life and the grace of all leases pass. */
     public static void outlastLeases(InMemoryNode node) {
         node.namespace.skip(Duration.ofSeconds(21));

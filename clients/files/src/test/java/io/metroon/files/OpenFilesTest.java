@@ -12,6 +12,7 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.Bytes;
 import io.metroon.client.HeldLock;
 import io.metroon.client.Lease;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -33,6 +34,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -386,13 +388,89 @@ class OpenFilesTest {
                 refused("EAUTH", file::awaitHandle);
                 token.set(accounts.createToken(ALL_RIGHTS).secret());
 
-                eventually(() -> {
-                    nanos.addAndGet(OpenFiles.UNHELD_NANOS);
-                    own.tick();
-                    return file.handle().isPresent();
-                });
+                tickUntilHeld(own, file);
             }
         }
+    }
+
+    @Test
+    @Tag("full")
+    void aLastingOpen_asksAgainForAHandleForWhichTheClusterHadNoRoom() {
+        try (InMemoryNode crowded = Lapses.nodeWithAStoppedClock();
+                OpenFiles own = over(crowded.client())) {
+            BlockingMetroonClient rest =
+                    crowded.client().within(Duration.ofMinutes(1)).blocking();
+            rest.putContent(A, new byte[MIB]);
+            Operation acquire = new LeaseOperation.Acquire("greedy");
+            long first = rest.execute(acquire).lease().id();
+            List<Outcome> taken;
+            do {
+                taken = rest.batch(Collections.nCopies(500, acquire));
+            } while (taken.stream().allMatch(Outcome.Done.class::isInstance));
+            try (OpenFile file = own.open(A, OpenOptions.READ)) {
+                file.makeLasting();
+                nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+                own.tick();
+                refused("ENOSPC", file::awaitHandle);
+                rest.leases().evict(first);
+
+                tickUntilHeld(own, file);
+
+                rest.delete(A);
+                assertThat(file.read(MIB - 1, ByteBuffer.allocate(1))).isEqualTo(1);
+            }
+        }
+    }
+
+    /** As in a mount whose change feed is late. Each request for a handle is a log entry. */
+    @Test
+    void aLastingOpen_whoseFileHasMoved_asksAgainForAHandle_onlyWhenItKnowsAnotherPath() {
+        OpenFile keepsTheLease = files.open(MetroonPath.of("/other"), CREATE);
+        direct.putContent(A, "small");
+        try (OpenFile file = files.openLasting(A, 5)) {
+            direct.rename(A, B);
+            after(OpenFiles.UNHELD_NANOS);
+            refused("ESTALE", file::awaitHandle);
+            long asked = lastHandle();
+            IntStream.range(0, 3).forEach(round -> after(LeaseKeeper.RENEW_NANOS));
+            assertThat(lastHandle()).isEqualTo(asked);
+
+            file.movedTo(B);
+
+            tickUntilHeld(files, file);
+            assertThat(file.lease()).isEqualTo(keepsTheLease.lease());
+        }
+    }
+
+    @Test
+    void aLastingOpen_whosePathIsNotKnownWhenItsHandleIsDue_getsItLater_andHoldsUpNoOther() {
+        direct.putContent(A, "small");
+        direct.putContent(B, "small");
+        try (OpenFile lost = files.openLasting(A, 5);
+                OpenFile other = files.openLasting(B, 5)) {
+            lost.follow(() -> {
+                throw new IllegalStateException("its directories form a circle");
+            });
+
+            tickUntilHeld(files, other);
+
+            lost.movedTo(A);
+            tickUntilHeld(files, lost);
+        }
+    }
+
+    private long lastHandle() {
+        synchronized (files.calls.monitor) {
+            return files.leases.lastHandle();
+        }
+    }
+
+    private void tickUntilHeld(OpenFiles own, OpenFile file) {
+        eventually(() -> {
+            nanos.addAndGet(OpenFiles.UNHELD_NANOS);
+            own.tick();
+            return file.handle().isPresent();
+        });
     }
 
     @ParameterizedTest
