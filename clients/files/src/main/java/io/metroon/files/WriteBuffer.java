@@ -61,18 +61,26 @@ final class WriteBuffer {
             used -= range.bytes.length + RANGE_OVERHEAD;
         }
 
-        /** Offers the array of a released range that the cluster has stored, so that no attempt to send it counts any more. */
+        /** Offers the array of a range for another. No attempt to send it may count any more, as when the cluster has stored it. */
         void reuse(Range range) {
             if (range.bytes.length == runBytes) {
                 spare.push(new WeakReference<>(range.bytes));
             }
         }
 
-        private void grow(Range range, int capacity) {
-            byte[] larger = capacity == runBytes ? takeRun() : new byte[capacity];
-            System.arraycopy(range.bytes, 0, larger, 0, range.length);
+        /** Cuts the array of a range that is still to be sent. The client sends a whole array as it is, and of a part it keeps a copy. */
+        void trim(Range range) {
+            if (range.length < range.bytes.length) {
+                reuse(range);
+                resize(range, range.length);
+            }
+        }
+
+        private void resize(Range range, int capacity) {
+            byte[] other = capacity == runBytes ? takeRun() : new byte[capacity];
+            System.arraycopy(range.bytes, 0, other, 0, range.length);
             used += capacity - range.bytes.length;
-            range.bytes = larger;
+            range.bytes = other;
         }
 
         private byte[] takeRun() {
@@ -161,7 +169,7 @@ final class WriteBuffer {
     private void reserve(Range range, int needed, int room) {
         if (needed > range.bytes.length) {
             int capacity = range.start == runEnd ? room : Math.min(room, Math.max(needed, 2 * range.bytes.length));
-            budget.grow(range, capacity);
+            budget.resize(range, capacity);
         }
     }
 

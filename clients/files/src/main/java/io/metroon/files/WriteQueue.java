@@ -303,6 +303,7 @@ final class WriteQueue {
         long bytes = 0;
         for (Range range : buffer.take()) {
             if (range.length > SMALL_BYTES_MAX) {
+                budget.trim(range);
                 requests.add(new Request(writer, seen, List.of(range), Attributes.NONE, List.of()));
                 continue;
             }

@@ -599,6 +599,29 @@ class OpenFilesTest {
         assertThat(client.requestsSent() - before).isEqualTo(3);
     }
 
+    /** Of an array with room to spare, the client would keep a copy that no budget counts. */
+    @Test
+    void aPartOfARun_travelsInAnArrayOfItsOwnLength() {
+        byte[] bytes = new byte[100_001];
+        new Random(1).nextBytes(bytes);
+        OpenFile file = files.open(A, CREATE);
+        file.write(0, ByteBuffer.wrap(bytes, 0, 100_000));
+        file.write(100_000, ByteBuffer.wrap(bytes, 100_000, 1));
+        relay.hold();
+
+        after(OpenFiles.BUFFERED_NANOS);
+
+        synchronized (files.calls.monitor) {
+            assertThat(files.budget.used()).isBetween(100_001L, 101_000L);
+        }
+        relay.release();
+        file.flush();
+        assertThat(direct.getContent(A)).isEqualTo(bytes);
+        synchronized (files.calls.monitor) {
+            assertThat(files.budget.used()).isZero();
+        }
+    }
+
     @Test
     void aWriterThatIsFasterThanItsLink_sendsOnlyFullRuns() {
         OpenFile file = files.open(A, CREATE);
