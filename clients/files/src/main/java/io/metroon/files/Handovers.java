@@ -55,7 +55,7 @@ record Handovers(OpenFiles files, Calls calls) {
         return new Handover(files.leases.id(), files.leases.lastHandle(), kept, losses);
     }
 
-    /** A handle whose close is not answered in time ends with the lease. */
+    /** A handle whose close is not answered in time ends with the lease, unless the next process has a {@linkplain OpenFiles#recordReleases record} of it. */
     void abandon(Handover handover) {
         for (int waited = 0; ; waited++) {
             synchronized (calls.monitor) {

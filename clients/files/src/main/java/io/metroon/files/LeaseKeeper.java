@@ -40,6 +40,8 @@ final class LeaseKeeper {
 
     private static final int CLOSES_MAX = 200;
 
+    final DueReleases due = new DueReleases();
+
     private final Calls calls;
     private final String label;
     private final LongSupplier nanoClock;
@@ -169,6 +171,7 @@ final class LeaseKeeper {
         Held lease = new Held();
         lease.renewedNanos = nanoClock.getAsLong();
         current = lease;
+        due.clear();
         activated.run();
         calls.start(() -> calls.client.execute(new LeaseOperation.Acquire(label)), (granted, failure) -> {
             if (granted != null) {
@@ -205,6 +208,7 @@ final class LeaseKeeper {
             }
             if (failure instanceof OutcomeUnknownException) {
                 closeSoon(handle);
+                due.closes(handle);
                 lease.unanswered.add(new Unanswered(handle, nanoClock.getAsLong()));
             } else {
                 released(lease);
@@ -289,9 +293,21 @@ final class LeaseKeeper {
         handle.lease().saw(Calls.failure(outcome));
         if (mustRepeat(outcome)) {
             closeSoon(handle);
-        } else {
-            released(handle.lease());
+            return;
         }
+        released(handle.lease());
+        if (!needsSecondClose(handle)) {
+            due.closed(handle);
+        }
+    }
+
+    private static boolean needsSecondClose(OpenHandle handle) {
+        for (Unanswered open : handle.lease().unanswered) {
+            if (open.handle.id().equals(handle.id())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void released(Held lease) {
@@ -337,7 +353,8 @@ final class LeaseKeeper {
         if (lease == null) {
             return true;
         }
-        for (int due = lease.unclosed.size(); due > 0; due -= CLOSES_MAX) {
+        lease.unclosed.forEach(due::closes);
+        for (int left = lease.unclosed.size(); left > 0; left -= CLOSES_MAX) {
             sendCloses(lease, List.of());
         }
         return lease.handles <= handles;
@@ -345,6 +362,7 @@ final class LeaseKeeper {
 
     /** Leaves the lease to another process. */
     void abandon() {
+        due.abandon();
         current = null;
     }
 
@@ -361,8 +379,9 @@ final class LeaseKeeper {
         }
         long now = nanoClock.getAsLong();
         closeUnanswered(LATE_OPEN_NANOS);
-        int due = now - lease.unclosedSinceNanos >= CLOSE_NANOS && !pausesReleases() ? lease.unclosed.size() : 0;
-        for (; due > 0; due -= CLOSES_MAX) {
+        lease.unclosed.forEach(due::closes);
+        int left = now - lease.unclosedSinceNanos >= CLOSE_NANOS && !pausesReleases() ? lease.unclosed.size() : 0;
+        for (; left > 0; left -= CLOSES_MAX) {
             sendCloses(lease, List.of());
         }
         if (lease.fenced != null) {

@@ -614,6 +614,7 @@ public final class OpenFile implements AutoCloseable {
             if (fenced != null) {
                 throw fenced.copy();
             }
+            files.leases.due.locks(inode, owner);
             // Noted first: a lock whose outcome is unknown must be released too.
             Runnable whenRefused = file.locks.asks(owner, this);
             return sendLock(List.of(held.lock(lock), new Operation.GetStat(held.path(), false)), file.queue::change)
@@ -759,13 +760,21 @@ public final class OpenFile implements AutoCloseable {
             if (through == null) {
                 return;
             }
-            Operation unlock = Objects.requireNonNull(through.handle).lock(everything(who));
+            OpenHandle held = Objects.requireNonNull(through.handle);
+            Operation unlock = held.lock(everything(who));
+            Runnable settled = noteUnlock(held, who);
             CompletableFuture<?> unused = file.queue.barrier(List.of(unlock)).thenAccept(outcomes -> {
                 if (files.leases.mustRepeat(outcomes.get(0))) {
                     files.repeatSoon(() -> abandonLocks(owner, flock));
+                } else {
+                    settled.run();
                 }
             });
         }
+    }
+
+    private Runnable noteUnlock(OpenHandle through, FileLocks.Owner owner) {
+        return files.leases.due.unlocks(inode, through, everything(owner));
     }
 
     private static RangeLock everything(FileLocks.Owner owner) {
@@ -790,13 +799,15 @@ public final class OpenFile implements AutoCloseable {
         }
         boolean whole = range.start() == 0 && range.end() == RangeLock.TO_THE_END;
         Runnable done = whole ? file.locks.releasesAll(owner) : () -> {};
-        return sendLock(List.of(Objects.requireNonNull(through.handle).lock(range)), file.queue::barrier)
-                .thenApply(outcomes -> {
-                    if (Calls.failure(outcomes.get(0)) == null) {
-                        done.run();
-                    }
-                    return outcomes;
-                });
+        OpenHandle held = Objects.requireNonNull(through.handle);
+        Runnable settled = whole ? noteUnlock(held, owner) : () -> {};
+        return sendLock(List.of(held.lock(range)), file.queue::barrier).thenApply(outcomes -> {
+            if (Calls.failure(outcomes.get(0)) == null) {
+                done.run();
+                settled.run();
+            }
+            return outcomes;
+        });
     }
 
     /** The handle, which is opened if there is none. Call it without the monitor. */
@@ -1025,6 +1036,8 @@ public final class OpenFile implements AutoCloseable {
         // An owner that has asked again meanwhile releases these locks with its new ones.
         List<FileLocks.Owner> left =
                 owners.stream().filter(owner -> !file.locks.keepNoted(owner)).toList();
+        List<Runnable> settled =
+                left.stream().map(owner -> noteUnlock(held, owner)).toList();
         boolean closes = left.size() <= RELEASES_MAX;
         List<Operation> next = Stream.concat(
                         left.stream().limit(RELEASES_MAX).map(owner -> held.lock(everything(owner))),
@@ -1038,8 +1051,10 @@ public final class OpenFile implements AutoCloseable {
                     CompletableFuture<Outcome> unused = sendClose(held, left);
                 });
             } else if (!closes) {
+                settled.subList(0, RELEASES_MAX).forEach(Runnable::run);
                 return sendClose(held, left.subList(RELEASES_MAX, left.size()));
             } else {
+                settled.forEach(Runnable::run);
                 files.leases.closed(held, outcome);
                 files.closed(file, this);
             }

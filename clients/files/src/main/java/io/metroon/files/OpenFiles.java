@@ -5,6 +5,7 @@ import io.metroon.client.Bytes;
 import io.metroon.client.CallingThread;
 import io.metroon.client.ErrorCode;
 import io.metroon.client.Interrupts;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
 import io.metroon.client.MetroonPath;
@@ -202,6 +203,19 @@ public final class OpenFiles implements AutoCloseable {
     /** Has a normal exit of the JVM wait until the buffered writes are stored. */
     public void flushAtExit() {
         ExitFlush.add(this);
+    }
+
+    /**
+     * Has the unlocks and closes recorded that the cluster may still lack, so that a process which goes on with the lease can send
+     * them, the unlocks first. A close is recorded only after it has waited for a moment.
+     *
+     * @param recorder gets a {@link LeaseOperation.Lock} that ends all locks of an owner, or a {@link LeaseOperation.Close}. It returns a new
+     *     action, which removes that record. Neither may block, throw, or call this class
+     */
+    public void recordReleases(Function<LeaseOperation, Runnable> recorder) {
+        synchronized (calls.monitor) {
+            leases.due.recordWith(recorder);
+        }
     }
 
     /** Starts to send all buffers, and returns the opens that write. */

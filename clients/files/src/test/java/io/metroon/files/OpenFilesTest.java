@@ -42,6 +42,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -167,6 +168,29 @@ class OpenFilesTest {
             file.awaitQueue();
 
             assertThat(rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isEqualTo(!locksAgain);
+        }
+    }
+
+    /** The next process would end the new lock. */
+    @Test
+    @Tag("full")
+    void anUnlockThatFailed_isRecorded_untilItsOwnerLocksAgain() {
+        List<LeaseOperation> records = new CopyOnWriteArrayList<>();
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)));
+                OpenFile file = impatient.open(A, CREATE)) {
+            impatient.recordReleases(release -> {
+                records.add(release);
+                return () -> records.remove(release);
+            });
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.losesRequests = true;
+            assertThatThrownBy(() -> file.unlockAll(1, false)).isInstanceOf(MetroonException.class);
+            relay.losesRequests = false;
+            assertThat(records).singleElement().isInstanceOf(LeaseOperation.Lock.class);
+
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+
+            assertThat(records).isEmpty();
         }
     }
 

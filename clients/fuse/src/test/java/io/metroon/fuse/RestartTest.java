@@ -38,6 +38,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -836,6 +837,99 @@ class RestartTest {
 
             assertThatThrownBy(() -> rest.execute(new Operation.GetStat(closed, false)))
                     .isInstanceOf(RefusedException.class);
+        }
+    }
+
+    private Machine impatientMount() {
+        return new Machine(node, MetroonPath.ROOT, false, Bug.NONE, Duration.ofSeconds(3));
+    }
+
+    private static int dueReleases(Machine here) {
+        return here.state().slots(SharedState.Kind.RELEASE).size();
+    }
+
+    private int handles() {
+        return rest.leases().list().get(0).handles();
+    }
+
+    /** A release ends the lock of a flock(2), and the close of any descriptor the record locks of its process. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anUnlockThatWasStillToBeRepeated_isSentAfterACrash(boolean flock) throws IOException {
+        try (Machine here = impatientMount()) {
+            var other = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR);
+            lock(here, holder, flock, LockType.EXCLUSIVE);
+            here.network.losesRequests = true;
+            if (flock) {
+                here.kernel.close(holder);
+            } else {
+                assertThatThrownBy(() -> here.operations().files().flush(other.handle(), holder.handle()))
+                        .hasMessage("EIO");
+            }
+            assertThat(isFree(flock)).isFalse();
+
+            here.restart(true, () -> here.network.losesRequests = false);
+
+            assertThat(isFree(flock)).isTrue();
+            assertThat(dueReleases(here)).isZero();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void manyClosesOfAnOutage_areSentByTheNextProcess(boolean crashes) throws IOException {
+        try (Machine here = impatientMount()) {
+            here.kernel.open(ROOT, "stays", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            var files = Stream.generate(() -> here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT))
+                    .limit(300)
+                    .toList();
+            here.network.losesRequests = true;
+            files.forEach(here.kernel::close);
+            await().atMost(Duration.ofMinutes(1)).until(() -> dueReleases(here) == files.size());
+
+            here.restart(crashes, () -> here.network.losesRequests = false);
+
+            assertThat(handles()).isOne();
+        }
+    }
+
+    @Test
+    void anUnansweredOpen_thatLandsAfterItsClose_isClosedAfterACrash() throws IOException {
+        try (Machine here = impatientMount()) {
+            int flags = ModelKernel.O_RDWR | ModelKernel.O_CREAT;
+            here.kernel.open(ROOT, "stays", flags);
+            here.network.holdChanges();
+            assertThatThrownBy(() -> here.kernel.open(ROOT, "late", flags)).hasMessage("EIO");
+            here.network.passLaterRequests();
+            // The first of these takes the close along, and the others make the handle an old one.
+            for (int i = 0; i < 300; i++) {
+                here.kernel.close(here.kernel.open(ROOT, "stays", flags));
+            }
+            here.network.release();
+            await().atMost(Duration.ofMinutes(1)).until(() -> rest.exists("/late"));
+
+            here.restart(true, () -> {});
+
+            assertThat(handles()).isOne();
+        }
+    }
+
+    @Test
+    void unlocksAndClosesThatAreAnswered_leaveNoRecord() throws IOException {
+        try (Machine here = mount(false)) {
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            lock(here, holder, false, LockType.EXCLUSIVE);
+            lock(here, holder, false, LockType.NONE);
+            assertThat(dueReleases(here)).isZero();
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            here.kernel.close(holder);
+            assertThat(dueReleases(here)).isZero();
+
+            here.kernel.close(here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR));
+            await().atMost(Duration.ofMinutes(1)).until(() -> dueReleases(here) == 1);
+            here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR);
+            assertThat(dueReleases(here)).isZero();
         }
     }
 

@@ -66,7 +66,8 @@ public final class SharedState {
         DAMAGE,
         MANY_USERS,
         TOKEN,
-        WAITING
+        WAITING,
+        RELEASE
     }
 
     private final ByteBuffer memory;

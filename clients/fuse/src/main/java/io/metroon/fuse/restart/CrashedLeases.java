@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What is left of the leases of a process that has crashed. Its requests may still be on their way, and must not land behind those of the next
  * process. So only the handles stay that the caller names, and all others are closed. A lease without such a handle is ended.
+ * A close ends no lock while the lease has another handle of the file, so the unlocks that were due go first.
  *
  * @param valid the leases that had not ended before. A writer that was evicted must stay so
  * @param kept the lease that goes on; 0 for none
@@ -31,10 +33,12 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
             BlockingMetroonClient cluster,
             Collection<Descriptor> all,
             Predicate<Descriptor> keeps,
-            RecentHandles recent) {
+            RecentHandles recent,
+            List<ReleaseRecords.Due> releases) {
         BlockingMetroonClient client = cluster.reading(ReadMode.LINEARIZABLE);
-        List<Long> leases = all.stream()
-                .map(Descriptor::lease)
+        List<Long> leases = Stream.concat(
+                        all.stream().map(Descriptor::lease),
+                        releases.stream().map(due -> due.handle().lease()))
                 .filter(lease -> lease != 0)
                 .distinct()
                 .toList();
@@ -50,11 +54,16 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
                 one -> new Operation.GetStat(
                         MetroonPath.ROOT.through(one.clusterHandle().orElseThrow()), false));
         long kept = holders.isEmpty() ? 0 : holders.get(0).lease();
+        List<ReleaseRecords.Due> due =
+                releases.stream().filter(one -> one.handle().lease() == kept).toList();
+        var unusedUnlocked = accepted(
+                client, due.stream().filter(ReleaseRecords.Due::unlocks).toList(), ReleaseRecords.Due::unlock);
         Set<Handle> others = new HashSet<>();
         if (kept != 0) {
             all.stream()
                     .filter(one -> one.lease() == kept)
                     .forEach(one -> one.clusterHandle().ifPresent(others::add));
+            due.forEach(one -> others.add(one.handle()));
             recent.all().forEach(number -> others.add(new Handle(kept, number)));
             holders.forEach(one -> one.clusterHandle().ifPresent(others::remove));
         }
@@ -65,7 +74,7 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
     }
 
     /** Those whose operation the cluster has not refused. Any other failure is thrown. */
-    private static <T> List<T> accepted(BlockingMetroonClient client, List<T> all, Function<T, Operation> operation) {
+    static <T> List<T> accepted(BlockingMetroonClient client, List<T> all, Function<T, Operation> operation) {
         List<T> accepted = new ArrayList<>();
         for (int first = 0; first < all.size(); first += BATCH_MAX) {
             List<T> some = all.subList(first, Math.min(all.size(), first + BATCH_MAX));

@@ -1,6 +1,7 @@
 package io.metroon.fuse.restart;
 
 import io.metroon.client.Handle;
+import io.metroon.client.LeaseOperation;
 import io.metroon.client.Octets;
 import io.metroon.files.Handover;
 import io.metroon.files.OpenFile;
@@ -50,6 +51,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     private final FileHandles handles;
     private final Guards guards;
     private final RecentHandles recent;
+    private final ReleaseRecords releases;
     private final LossRecords losses;
     final Damage damage;
     private final Map<Long, Descriptor> open = new ConcurrentHashMap<>();
@@ -74,6 +76,7 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         this.handles = handles;
         this.guards = guards;
         recent = new RecentHandles(state);
+        releases = new ReleaseRecords(state, nodes.remote().files);
         losses = new LossRecords(state, nodes.remote().files);
         handles.countFrom(state.firstHandle());
         open.putAll(Descriptor.all(state));
@@ -147,7 +150,14 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     }
 
     void resume(Saved saved) {
+        // The handover itself has the unlocks.
+        List<Handle> unclosed = releases.inherited().stream()
+                .filter(due -> !due.unlocks())
+                .map(ReleaseRecords.Due::handle)
+                .toList();
+        var unusedClosed = CrashedLeases.accepted(nodes.remote().client, unclosed, LeaseOperation.Close::new);
         Map<Long, OpenFile> files = nodes.remote().files.resume(saved.files);
+        releases.dropInherited();
         losses.update();
         guards.databases.inherit(saved.claims);
         recordClaimByte();
@@ -176,7 +186,9 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 open.values(),
                 one -> !one.owners().isEmpty()
                         || !(one.has(Descriptor.BROKEN) || harmed.contains(one.node) || mayStillChange.test(one)),
-                recent);
+                recent,
+                releases.inherited());
+        releases.dropInherited();
         Map<Long, OpenFile> held = takeOver(leases);
         losses.update();
         // One without a lease had no answer yet. One that was changing under a valid lease has closed its handle
