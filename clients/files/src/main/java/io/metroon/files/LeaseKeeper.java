@@ -13,6 +13,7 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -334,6 +335,18 @@ final class LeaseKeeper {
         current = lease;
         activated.run();
         return lease;
+    }
+
+    /** Closes handles that an earlier process has left of this lease. Those of other leases end with them. */
+    void closeInherited(Collection<Handle> left) {
+        Held lease = current;
+        for (Handle handle : left) {
+            if (lease != null && handle.lease() == id()) {
+                lease.handles++;
+                closeSoon(new OpenHandle(lease, handle, MetroonPath.ROOT.through(handle)));
+            }
+        }
+        closeDownTo(0);
     }
 
     /** Lets the handles be closed once more whose opens were given up at least so long ago. */

@@ -78,7 +78,7 @@ public final class OpenFile implements AutoCloseable {
 
     private boolean closed;
 
-    /** The owners whose unlocks have failed at the close, and are repeated. */
+    /** The owners whose unlocks at the close are not confirmed yet. */
     private List<FileLocks.Owner> stillLocked = List.of();
 
     OpenFile(
@@ -127,6 +127,7 @@ public final class OpenFile implements AutoCloseable {
     public void follow(Supplier<MetroonPath> current) {
         maybeLink = null;
         location = current;
+        missedAt = null;
     }
 
     /** Sets what runs when writes to the file are lost, to drop copies of them. It must neither block nor take locks. */
@@ -828,16 +829,13 @@ public final class OpenFile implements AutoCloseable {
     /** Takes the handle that an open brings. A lasting open asks again unless it was refused for good. */
     CompletableFuture<OpenHandle> adopting(CompletableFuture<LeaseKeeper.Opened> asked, MetroonPath path) {
         return asked.whenComplete((opened, failure) -> {
-                    missedAt = null;
+                    missedAt = failure != null && Waits.isRefusal(Waits.cause(failure), ErrorCode.ESTALE) ? path : null;
                     if (failure == null || !lasting || closed) {
                         return;
                     }
                     if (!(Waits.cause(failure) instanceof RefusedException refused)) {
                         files.holdSoon(this);
-                    } else if (refused.is(ErrorCode.ESTALE)) {
-                        missedAt = path;
-                        files.holdLater(this);
-                    } else if (PASSING.stream().anyMatch(refused::is)) {
+                    } else if (refused.is(ErrorCode.ESTALE) || PASSING.stream().anyMatch(refused::is)) {
                         files.holdLater(this);
                     }
                 })
@@ -1036,6 +1034,7 @@ public final class OpenFile implements AutoCloseable {
         // An owner that has asked again meanwhile releases these locks with its new ones.
         List<FileLocks.Owner> left =
                 owners.stream().filter(owner -> !file.locks.keepNoted(owner)).toList();
+        stillLocked = left;
         List<Runnable> settled =
                 left.stream().map(owner -> noteUnlock(held, owner)).toList();
         boolean closes = left.size() <= RELEASES_MAX;
@@ -1046,7 +1045,6 @@ public final class OpenFile implements AutoCloseable {
         return sendLock(next, file.queue::barrier).thenCompose(outcomes -> {
             Outcome outcome = outcomes.get(outcomes.size() - 1);
             if (next.size() > 1 && files.leases.mustRepeat(outcome)) {
-                stillLocked = left;
                 files.repeatSoon(() -> {
                     CompletableFuture<Outcome> unused = sendClose(held, left);
                 });

@@ -4,6 +4,7 @@ import io.metroon.client.Attributes;
 import io.metroon.client.Bytes;
 import io.metroon.client.CallingThread;
 import io.metroon.client.ErrorCode;
+import io.metroon.client.Handle;
 import io.metroon.client.Interrupts;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
@@ -19,6 +20,7 @@ import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -215,6 +217,13 @@ public final class OpenFiles implements AutoCloseable {
     public void recordReleases(Function<LeaseOperation, Runnable> recorder) {
         synchronized (calls.monitor) {
             leases.due.recordWith(recorder);
+        }
+    }
+
+    /** After {@link #resume}, sends the {@linkplain #recordReleases recorded} closes of the earlier process until they are answered. Doesn't wait. */
+    public void closeInherited(Collection<Handle> handles) {
+        synchronized (calls.monitor) {
+            leases.closeInherited(handles);
         }
     }
 

@@ -46,7 +46,7 @@ final class Machine implements AutoCloseable {
     private long rootInode;
     private final ByteBuffer memory = ByteBuffer.allocate(1 << 20);
     private final Bug bug;
-    private final Duration timeout;
+    private Duration timeout;
     private final DiskCache disk;
     private final @Nullable String token;
 
@@ -158,6 +158,12 @@ final class Machine implements AutoCloseable {
         client.close();
         meanwhile.run();
         start(true);
+    }
+
+    /** Lets a process with a short timeout crash. The next one has enough patience for a busy machine. */
+    void crashAndWaitLonger(Runnable meanwhile) {
+        timeout = Duration.ofMinutes(1);
+        restart(true, meanwhile);
     }
 
     /** The same user outside the mount's PID namespace. */

@@ -869,7 +869,7 @@ class RestartTest {
             }
             assertThat(isFree(flock)).isFalse();
 
-            here.restart(true, () -> here.network.losesRequests = false);
+            here.crashAndWaitLonger(() -> here.network.losesRequests = false);
 
             assertThat(isFree(flock)).isTrue();
             assertThat(dueReleases(here)).isZero();
@@ -879,7 +879,7 @@ class RestartTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void manyClosesOfAnOutage_areSentByTheNextProcess(boolean crashes) throws IOException {
-        try (Machine here = impatientMount()) {
+        try (Machine here = mount(false)) {
             here.kernel.open(ROOT, "stays", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
             var files = Stream.generate(() -> here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT))
                     .limit(300)
@@ -890,7 +890,26 @@ class RestartTest {
 
             here.restart(crashes, () -> here.network.losesRequests = false);
 
+            await().atMost(Duration.ofMinutes(1)).until(() -> handles() == 1);
+        }
+    }
+
+    @Test
+    void aRemount_doesNotWaitForTheClosesThatItInherits() throws IOException {
+        try (Machine here = mount(false)) {
+            var file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            here.network.losesRequests = true;
+            here.kernel.close(file);
+
+            here.restart(false, () -> {
+                here.network.losesRequests = false;
+                here.network.holdChanges();
+            });
+
+            assertThat(dueReleases(here)).isOne();
             assertThat(handles()).isOne();
+            here.network.release();
+            await().atMost(Duration.ofMinutes(1)).until(() -> handles() == 0 && dueReleases(here) == 0);
         }
     }
 
@@ -909,7 +928,7 @@ class RestartTest {
             here.network.release();
             await().atMost(Duration.ofMinutes(1)).until(() -> rest.exists("/late"));
 
-            here.restart(true, () -> {});
+            here.crashAndWaitLonger(() -> {});
 
             assertThat(handles()).isOne();
         }

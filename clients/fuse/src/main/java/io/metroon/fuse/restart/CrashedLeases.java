@@ -74,7 +74,7 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
     }
 
     /** Those whose operation the cluster has not refused. Any other failure is thrown. */
-    static <T> List<T> accepted(BlockingMetroonClient client, List<T> all, Function<T, Operation> operation) {
+    private static <T> List<T> accepted(BlockingMetroonClient client, List<T> all, Function<T, Operation> operation) {
         List<T> accepted = new ArrayList<>();
         for (int first = 0; first < all.size(); first += BATCH_MAX) {
             List<T> some = all.subList(first, Math.min(all.size(), first + BATCH_MAX));

@@ -1,7 +1,6 @@
 package io.metroon.fuse.restart;
 
 import io.metroon.client.Handle;
-import io.metroon.client.LeaseOperation;
 import io.metroon.client.Octets;
 import io.metroon.files.Handover;
 import io.metroon.files.OpenFile;
@@ -155,8 +154,8 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 .filter(due -> !due.unlocks())
                 .map(ReleaseRecords.Due::handle)
                 .toList();
-        var unusedClosed = CrashedLeases.accepted(nodes.remote().client, unclosed, LeaseOperation.Close::new);
         Map<Long, OpenFile> files = nodes.remote().files.resume(saved.files);
+        nodes.remote().files.closeInherited(unclosed);
         releases.dropInherited();
         losses.update();
         guards.databases.inherit(saved.claims);
