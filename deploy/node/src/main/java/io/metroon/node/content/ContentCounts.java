@@ -100,6 +100,10 @@ public final class ContentCounts {
         return repaired;
     }
 
+    boolean hasDamageIn(int part) {
+        return damaged.get(part) > 0;
+    }
+
     /** Chunks that the last scrub of each part could not repair. */
     public long damaged() {
         return damaged.sum();

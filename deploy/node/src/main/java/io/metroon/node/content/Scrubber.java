@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
@@ -46,6 +47,7 @@ final class Scrubber implements ContentStore.Pace {
 
     private long notedNanos = System.nanoTime();
     private Placement.Kind scrubbedPlace;
+    private int rechecked;
 
     Scrubber(
             NodeDirectory home,
@@ -87,23 +89,46 @@ final class Scrubber implements ContentStore.Pace {
             next = noted;
         }
         allSound = false;
+        if (!recheck()) {
+            return;
+        }
         boolean sound = next == 0;
         for (; next < Backlog.PARTS; next++) {
             notePosition();
             followPlace();
-            Reading reading = new Reading(next);
-            Scrub found = store.scrub(next, reading, this);
-            boolean whole = reading.wasWhole(found);
-            counts.scrubbed(next, found, whole);
-            if (!whole) {
+            Optional<Scrub> found = scrub(next, false);
+            if (found.isEmpty()) {
                 return;
             }
-            sound &= found.repaired() + found.damaged() == 0;
+            sound &= found.get().repaired() + found.get().damaged() == 0;
         }
         next = 0;
         allSound = sound;
         Files.deleteIfExists(position);
         noted = 0;
+    }
+
+    /**
+     * Reads the parts in which an earlier process has found damage, also on a node that doesn't lead. An operator may have repaired them, and the
+     * round can take weeks to get there. Returns false if the store can't be read now.
+     */
+    private boolean recheck() throws IOException {
+        for (; rechecked < Backlog.PARTS; rechecked++) {
+            followPlace();
+            if (counts.hasDamageIn(rechecked) && scrub(rechecked, true).isEmpty()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Empty if the store has not read the whole part. */
+    private Optional<Scrub> scrub(int part, boolean onAnyNode) throws IOException {
+        Reading reading = new Reading(part, onAnyNode);
+        Scrub found = store.scrub(part, reading, this);
+        boolean whole = reading.wasWhole(found);
+        counts.scrubbed(part, found, whole);
+        return whole ? Optional.of(found) : Optional.empty();
     }
 
     private void notePosition() throws IOException {
@@ -140,11 +165,13 @@ final class Scrubber implements ContentStore.Pace {
     /** The holdings for the scrub of one part. A store doesn't say that it has left chunks out, but its questions show it. */
     private final class Reading implements ContentStore.Holdings {
         private final int part;
+        private final boolean onAnyNode;
         private volatile boolean listed;
         private volatile boolean toldToStop;
 
-        Reading(int part) {
+        Reading(int part, boolean onAnyNode) {
             this.part = part;
+            this.onAnyNode = onAnyNode;
         }
 
         /** A shared store stops when this node doesn't lead. One that is not ready doesn't even ask for its chunks. */
@@ -172,7 +199,7 @@ final class Scrubber implements ContentStore.Pace {
 
         @Override
         public boolean leads() {
-            boolean leads = holdings.leads();
+            boolean leads = onAnyNode || holdings.leads();
             if (!leads) {
                 toldToStop = true;
             }

@@ -184,6 +184,27 @@ class ScrubberTest {
         assertThat(counts.damaged()).isZero();
     }
 
+    @Test
+    void afterARestart_aNodeReadsItsDamagedPartsOnce_alsoIfItDoesNotLead() throws IOException {
+        foundInPart.put(3, new Scrub(0, 0, 2));
+        foundInPart.put(200, new Scrub(0, 0, 1));
+        scrubber(MINUTE).round();
+        foundInPart.remove(3);
+        partsRead.clear();
+        leads = false;
+        storeIsReady = false;
+
+        Scrubber restarted = restart();
+        restarted.round();
+        assertThat(counts.damaged()).isEqualTo(3);
+
+        storeIsReady = true;
+        restarted.round();
+        restarted.round();
+        assertThat(partsRead).containsExactly(3, 200);
+        assertThat(counts.damaged()).isOne();
+    }
+
     private Scrubber restart() {
         counts = new ContentCounts();
         return scrubber(MINUTE);
@@ -232,7 +253,7 @@ class ScrubberTest {
             throw new IOException("the bucket doesn't answer");
         }
         assertThat(new HeldChunks(part, holdings).next()).isNotNull();
-        leads = part != losesLeadIn;
+        leads &= part != losesLeadIn;
         if (holdings.leads()) {
             partsRead.add(part);
         }
