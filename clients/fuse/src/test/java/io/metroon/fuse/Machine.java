@@ -160,7 +160,7 @@ final class Machine implements AutoCloseable {
         start(true);
     }
 
-    /** Lets a process with a short timeout crash. The next one has enough patience for a busy machine. */
+    /** Lets a process with a short timeout crash. The next one has a timeout that suits a busy machine. */
     void crashAndWaitLonger(Runnable meanwhile) {
         timeout = Duration.ofMinutes(1);
         restart(true, meanwhile);

@@ -21,11 +21,7 @@ import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.runtime.ThreadedEnvironment;
-import io.metroon.replica.CoreFactory;
-import io.metroon.replica.Observer;
 import io.metroon.replica.Replica;
-import io.metroon.replica.ReplicaSettings;
-import io.metroon.replica.disk.RealDisk;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -75,17 +71,7 @@ class EarlyReadTest {
                                 new NodeConfig.Addresses(node, Address.loopback(node), Address.loopback(10 + node)))
                         .toList())
                 .format(1, home);
-        Replica<RevisionedReply> replica = Replica.open(
-                ReplicaSettings.DEFAULT,
-                1,
-                new RealDisk(home),
-                new LeaseReadTest.NoPeers(),
-                threads.surroundings(),
-                service,
-                Observer.NONE,
-                CoreFactory.ENGINES);
-        service.serve(replica);
-        return replica;
+        return LoneReplica.open(home, 1, threads, service);
     }
 
     @AfterEach

@@ -16,13 +16,8 @@ import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.runtime.ThreadedEnvironment;
-import io.metroon.replica.CoreFactory;
-import io.metroon.replica.Observer;
 import io.metroon.replica.Replica;
-import io.metroon.replica.ReplicaSettings;
-import io.metroon.replica.disk.RealDisk;
 import io.vertx.core.Vertx;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -33,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The stop of a node whose store can't write the rows that it has in memory. */
 class FullStoreStopTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final int FILES = 20;
 
     /** Any two files exceed it, and an empty namespace doesn't. */
@@ -61,13 +56,13 @@ class FullStoreStopTest {
         Namespace full =
                 new Namespace(new NamespaceStore(new MemoryRunFiles(), neverRuns -> {}, MEMORY_BYTES), Limits.DEFAULT);
         ReplicatedNamespace service = new ReplicatedNamespace(full, Runnable::run, nanos -> {});
-        Replica<RevisionedReply> replica = open(service, 1);
+        Replica<RevisionedReply> replica = LoneReplica.open(home, 1, threads, service);
         try {
             long first = put(service, "/empty", 0).get().revision();
             for (int i = 0; i < FILES; i++) {
                 CompletableFuture<?> unused = put(service, "/" + i, 4_000);
             }
-            await().atMost(PATIENCE).until(() -> replica.status().view().chosenUpTo() >= first + FILES);
+            await().atMost(TIMEOUT).until(() -> replica.status().view().chosenUpTo() >= first + FILES);
         } finally {
             full.stopWaitingForSpace();
             replica.shutdown().get();
@@ -77,30 +72,17 @@ class FullStoreStopTest {
         assertThat(full.usage().files()).isLessThanOrEqualTo(6);
 
         Namespace restarted = new Namespace(NamespaceStore.inMemory(), Limits.DEFAULT);
-        Replica<RevisionedReply> again = open(new ReplicatedNamespace(restarted, Runnable::run, nanos -> {}), 2);
+        Replica<RevisionedReply> again =
+                LoneReplica.open(home, 2, threads, new ReplicatedNamespace(restarted, Runnable::run, nanos -> {}));
         try {
-            await().atMost(PATIENCE).until(() -> restarted.usage().files() == 1 + FILES);
+            await().atMost(TIMEOUT).until(() -> restarted.usage().files() == 1 + FILES);
         } finally {
             again.shutdown().get();
         }
     }
 
-    private Replica<RevisionedReply> open(ReplicatedNamespace service, long seed) throws IOException {
-        Replica<RevisionedReply> replica = Replica.open(
-                ReplicaSettings.DEFAULT,
-                seed,
-                new RealDisk(home),
-                new LeaseReadTest.NoPeers(),
-                threads.surroundings(),
-                service,
-                Observer.NONE,
-                CoreFactory.ENGINES);
-        service.serve(replica);
-        return replica;
-    }
-
     private static CompletableFuture<RevisionedReply> put(ReplicatedNamespace service, String path, int bytes) {
         Command put = new Command.PutContent(FilePath.parse(path), new byte[bytes], Attributes.NONE, Condition.NONE);
-        return service.execute(put, null, PATIENCE).toCompletableFuture();
+        return service.execute(put, null, TIMEOUT).toCompletableFuture();
     }
 }
