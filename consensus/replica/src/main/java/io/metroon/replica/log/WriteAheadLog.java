@@ -173,7 +173,7 @@ public final class WriteAheadLog implements AutoCloseable {
         LogRecords.check(rest, settings.payloadBytesMax());
         try {
             writeByEpoch(rest, chosenUpTo);
-            active.flush();
+            active.flushBatches();
             keepPace();
         } catch (IOException e) {
             throw failing(e);
@@ -252,10 +252,8 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     private void beginBatch(long last, long chosenUpTo) {
-        active.add(
-                BatchHeaders.batch(
-                        config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenUpTo, chosenAbove),
-                EMPTY);
+        active.addBatch(BatchHeaders.batch(
+                config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenUpTo, chosenAbove));
         markedLsn = durableLsn;
         markedChosen = chosenUpTo;
     }

@@ -332,17 +332,17 @@ class WriteAheadLogTest {
     @Test
     void aRelease_afterTheLastHeadWasLost_leavesNothingThatLooksLost() throws IOException {
         WriteAheadLog log = fresh(disk);
-        fill(log, 1, 80);
+        fill(log, 1, 60);
         assertThat(log.segments()).isEqualTo(2);
         log.close();
         String last = DIRECTORY + "/" + SegmentFiles.name(2);
         disk.flip(last, 8, 1);
         disk.flip(last, Identifier.place(SMALL.segmentBytes(), 0) + 8, 1);
         WriteAheadLog recovered = open(disk).log();
-        recovered.release(79);
+        recovered.release(59);
         recovered.close();
 
-        assertThat(WriteAheadLog.open(disk, DIRECTORY, SMALL, META, 79).findings())
+        assertThat(WriteAheadLog.open(disk, DIRECTORY, SMALL, META, 59).findings())
                 .isEmpty();
     }
 
