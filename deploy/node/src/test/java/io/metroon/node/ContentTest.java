@@ -33,6 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.BeforeEach;
@@ -280,6 +281,65 @@ class ContentTest {
             }
         });
         awaitChunks(2, 3);
+    }
+
+    /** The disk has also damaged an earlier entry of the log, so the node doesn't know the chunk until a peer is back. */
+    @Test
+    @Tag("full")
+    void damage_stillCounts_onANodeThatHasNotCaughtUpSinceItsStart() throws IOException {
+        ContentSettings scrubs =
+                new ContentSettings(ContentSettings.EMBEDDED, Map.of(), 1L << 30, 6_000, 0, 100, 1L << 30);
+        NodeConfig first = new NodeConfig(1, nodes.get(0).data(), nodes.get(0).members(), 0, null, scrubs);
+        vertx.undeploy(deployments.get(0)).await();
+        Path store = first.data().resolve("store");
+        Path earlier = Files.createDirectory(temporary.resolve("earlier"));
+        for (Path one : LiveFiles.below(store)) {
+            Files.copy(one, earlier.resolve(one.getFileName()));
+        }
+        String scrubbing = vertx.deployVerticle(new MetroonNode(first)).await();
+        awaitReady(first);
+        put(1, "/most-of-the-log", bytes(60_000));
+        put(1, "/f", bytes(1 << 20));
+        awaitChunks(1, 1, 2, 3);
+        vertx.undeploy(deployments.get(1)).await();
+        vertx.undeploy(deployments.get(2)).await();
+        Path file = chunks(1).get(0);
+        byte[] rotten = Files.readAllBytes(file);
+        rotten[rotten.length - 6] ^= 1;
+        Files.write(file, rotten);
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> damagedChunks(1) == 1);
+
+        vertx.undeploy(scrubbing).await();
+        // As after a kill: only the log has the file.
+        Files.move(store, temporary.resolve("later"));
+        Files.move(earlier, store);
+        for (Path segment : LiveFiles.below(first.data().resolve("log"))) {
+            byte[] log = Files.readAllBytes(segment);
+            int[] used =
+                    IntStream.range(0, log.length).filter(at -> log[at] != 0).toArray();
+            if (used.length > 50_000) {
+                log[used[used.length / 2]] ^= 1;
+                Files.write(segment, log);
+            }
+        }
+        vertx.deployVerticle(new MetroonNode(first)).await();
+
+        Awaitility.await()
+                .during(Duration.ofSeconds(2))
+                .atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(damagedChunks(1)).isOne());
+        vertx.deployVerticle(new MetroonNode(nodes.get(1))).await();
+        Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> damagedChunks(1) == 0);
+    }
+
+    /** NaN until the node has that metric. */
+    private double damagedChunks(int node) {
+        return new String(send(node, "GET", "/metrics", new byte[0]).body(), StandardCharsets.UTF_8)
+                .lines()
+                .filter(line -> line.startsWith("metroon_content_damaged"))
+                .mapToDouble(line -> Double.parseDouble(line.substring(line.lastIndexOf(' '))))
+                .findFirst()
+                .orElse(Double.NaN);
     }
 
     @Test

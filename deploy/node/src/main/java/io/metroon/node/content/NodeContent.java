@@ -241,6 +241,7 @@ public final class NodeContent {
                     store,
                     () -> store.placement().kind(),
                     holdings,
+                    () -> replica.hasCaughtUp() && replica.isTrusted(),
                     counts);
             duties.repeat("scrub", scrubber::pauseMillis, scrubber::round);
         }

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Reads chunks back at a limited rate to find damage. Many terabytes take longer than a node runs, so it notes its place and what it has found. For one thread. */
@@ -36,6 +37,9 @@ final class Scrubber implements ContentStore.Pace {
     private final ContentStore.Holdings holdings;
     private final ContentCounts counts;
 
+    /** Whether the holdings have all chunks that an earlier process may have counted. A part whose chunks they lack would look sound. */
+    private final BooleanSupplier knowsChunks;
+
     /** Whether the last round has covered all chunks, and found no damage. */
     private boolean allSound;
 
@@ -55,6 +59,7 @@ final class Scrubber implements ContentStore.Pace {
             ContentStore store,
             Supplier<Placement.Kind> place,
             ContentStore.Holdings holdings,
+            BooleanSupplier knowsChunks,
             ContentCounts counts) {
         this.home = home;
         position = home.scrubPosition();
@@ -63,6 +68,7 @@ final class Scrubber implements ContentStore.Pace {
         this.place = place;
         scrubbedPlace = place.get();
         this.holdings = holdings;
+        this.knowsChunks = knowsChunks;
         this.counts = counts;
         counts.keepDamageIn(damageFile());
     }
@@ -113,7 +119,7 @@ final class Scrubber implements ContentStore.Pace {
      * round can take weeks to get there. Returns false if the store can't be read now.
      */
     private boolean recheck() throws IOException {
-        for (; rechecked < Backlog.PARTS; rechecked++) {
+        for (; rechecked < Backlog.PARTS && knowsChunks.getAsBoolean(); rechecked++) {
             followPlace();
             if (counts.hasDamageIn(rechecked) && scrub(rechecked, true).isEmpty()) {
                 return false;
@@ -125,9 +131,10 @@ final class Scrubber implements ContentStore.Pace {
     /** Empty if the store has not read the whole part. */
     private Optional<Scrub> scrub(int part, boolean onAnyNode) throws IOException {
         Reading reading = new Reading(part, onAnyNode);
+        boolean knew = knowsChunks.getAsBoolean();
         Scrub found = store.scrub(part, reading, this);
         boolean whole = reading.wasWhole(found);
-        counts.scrubbed(part, found, whole);
+        counts.scrubbed(part, found, whole && knew && knowsChunks.getAsBoolean());
         return whole ? Optional.of(found) : Optional.empty();
     }
 

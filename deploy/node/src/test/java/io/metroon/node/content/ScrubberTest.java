@@ -240,7 +240,13 @@ class ScrubberTest {
                 new Class<?>[] {ContentStore.class},
                 (self, method, arguments) -> scrub((int) arguments[0], (ContentStore.Holdings) arguments[1]));
         return new Scrubber(
-                new NodeDirectory(directory), settings, store, () -> place, new OneChunkInEachPart(), counts);
+                new NodeDirectory(directory),
+                settings,
+                store,
+                () -> place,
+                new OneChunkInEachPart(),
+                () -> true,
+                counts);
     }
 
     /** As a bucket does it: the leader reads, and stops without a word when it no longer leads. */
