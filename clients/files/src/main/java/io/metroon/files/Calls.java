@@ -37,6 +37,7 @@ final class Calls {
 
     final MetroonClient client;
     final Object monitor = new Object();
+    final UnknownChanges unknown = new UnknownChanges();
     /** Whether the cluster has told the room of a file. It then has feature level 12, and can also put writes in order. */
     boolean tellsRoom;
 
@@ -208,13 +209,21 @@ final class Calls {
     private void request(MetroonClient through, List<Operation> operations, Consumer<List<Outcome>> handler) {
         // A single one may be too large for a batch, and can share a request with those of other files.
         this.<List<Outcome>>start(
-                () -> operations.size() == 1
-                        ? through.execute(operations.get(0)).thenApply(List::<Outcome>of)
-                        : through.batch(operations),
-                (outcomes, failure) -> handler.accept(
-                        outcomes != null
-                                ? outcomes
-                                : Collections.nCopies(operations.size(), new Outcome.Failed(Waits.cause(failure)))));
+                () -> unknown.before(
+                        through,
+                        operations,
+                        () -> operations.size() == 1
+                                ? through.execute(operations.get(0)).thenApply(List::<Outcome>of)
+                                : through.batch(operations)),
+                (answered, failure) -> {
+                    List<Outcome> outcomes = answered != null
+                            ? answered
+                            : Collections.nCopies(operations.size(), new Outcome.Failed(Waits.cause(failure)));
+                    for (int i = 0; i < outcomes.size(); i++) {
+                        unknown.note(operations.get(i), failure(outcomes.get(i)));
+                    }
+                    handler.accept(outcomes);
+                });
     }
 
     /** Starts a request. The handler gets either its result or its failure. */

@@ -685,7 +685,9 @@ public final class OpenFiles implements AutoCloseable {
                 return CompletableFuture.completedFuture(file.stat(path));
             }
             if (file == null) {
-                return calls.client.execute(set).thenApply(done -> merge(done.entry()));
+                CompletableFuture<Outcome> sent = new CompletableFuture<>();
+                calls.send(List.of(set), outcomes -> sent.complete(outcomes.get(0)));
+                return sent.thenApply(outcome -> merge(outcome.entry()));
             }
             return file.change(set, null)
                     .thenApply(outcomes -> merge(outcomes.get(0).entry()));

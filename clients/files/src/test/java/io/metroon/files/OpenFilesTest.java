@@ -1313,6 +1313,92 @@ class OpenFilesTest {
         }
     }
 
+    /** A refusal for its key takes a log entry too. */
+    private void letHeldChangeArrive() {
+        long before = revision();
+        relay.release();
+        await().atMost(Duration.ofSeconds(10)).until(() -> revision() > before);
+    }
+
+    /** The relay stands for a node that hangs, and executes the change when it wakes up. */
+    @Tag("full")
+    @ParameterizedTest
+    @CsvSource({
+        "write, write",
+        "append, truncatingOpen",
+        "truncatingOpen, write",
+        "setAttributes, write",
+        "write, unlock"
+    })
+    void aChangeThatStaysUnknown_doesNotLandOverLaterOnes(String first, String second) {
+        long inode = direct.putContent("/a", "old").inode();
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)))) {
+            OpenFile file = impatient.open(first.equals("setAttributes") ? B : A, CREATE);
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.holdChanges();
+            assertThatThrownBy(() -> {
+                        switch (first) {
+                            case "write" -> file.write(0, text("late"));
+                            case "append" -> file.append(text("late"));
+                            case "truncatingOpen" -> impatient.open(A, OpenOptions.WRITE.truncate());
+                            default -> impatient.setAttributes(inode, A, Attributes.NONE.size(0));
+                        }
+                        file.flush();
+                    })
+                    .isInstanceOf(OutcomeUnknownException.class);
+            relay.passLaterRequests();
+
+            if (second.equals("unlock")) {
+                file.unlockAll(1, false);
+            }
+            try (OpenFile later = (second.equals("unlock") ? others : impatient)
+                    .open(A, second.equals("write") ? OpenOptions.WRITE : OpenOptions.WRITE.truncate())) {
+                later.write(0, text("new"));
+            }
+            letHeldChangeArrive();
+
+            assertThat(direct.readString(A)).isEqualTo("new");
+            Throwable unused = catchThrowable(file::close);
+        }
+    }
+
+    /** The first attempt to settle it gets no answer either, so its refusal for the used key says nothing at first. */
+    @Tag("full")
+    @Test
+    void anUnknownChangeThatHasLanded_holdsUpOnlyTheNextOne() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(3)))) {
+            OpenFile file = impatient.open(A, CREATE);
+            OpenFile later = impatient.open(B, CREATE);
+            relay.holdReplies();
+            assertThatThrownBy(() -> file.append(text("landed"))).isInstanceOf(OutcomeUnknownException.class);
+            relay.release();
+            later.refresh();
+            relay.loseNextReply.set(true);
+
+            later.append(text("a"));
+            long sent = client.requestsSent();
+            later.append(text("b"));
+
+            assertThat(client.requestsSent()).isEqualTo(sent + 1);
+            assertThat(direct.readString(A) + direct.readString(B)).isEqualTo("landedab");
+        }
+    }
+
+    @Tag("full")
+    @Test
+    void aChangeThatStaysUnknown_doesNotLandOverThoseOfTheNextProcess() {
+        OpenFiles last = over(client.within(Duration.ofSeconds(2)));
+        OpenFile file = last.open(A, CREATE);
+        relay.holdChanges();
+        assertThatThrownBy(() -> file.append(text("late"))).isInstanceOf(OutcomeUnknownException.class);
+        relay.passLaterRequests();
+
+        files.resume(last.suspend(Map.of(7L, file))).values().forEach(next -> next.append(text("new")));
+        letHeldChangeArrive();
+
+        assertThat(direct.readString(A)).isEqualTo("new");
+    }
+
     /** A node that hangs may still execute the first, over what was acknowledged meanwhile. */
     @Tag("full")
     @ParameterizedTest
