@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Lets concurrent calls share requests. While fewer than {@code requestsMax} requests are in flight, a call is sent at
@@ -118,39 +119,51 @@ final class RequestBatcher {
 
     private void pumpSoon() {
         if (pumping.compareAndSet(false, true)) {
-            transport.execute(this::pump);
+            try {
+                transport.execute(this::pump);
+            } catch (RuntimeException | Error noTask) {
+                pump(); // or no call would ever be sent again
+            }
         }
     }
 
     private void pump() {
         pumping.set(false);
-        for (List<Waiting> batch = take(); !batch.isEmpty(); batch = take()) {
-            send(batch);
+        try {
+            for (List<Waiting> batch = take(); !batch.isEmpty(); batch = take()) {
+                send(batch);
+            }
+        } catch (OutOfMemoryError full) {
+            pumpSoon();
         }
     }
 
+    /** Allocates the batch before it changes anything, since the heap may be full. */
     private synchronized List<Waiting> take() {
         if (requests >= requestsMax || calls == 0) {
             return List.of();
         }
-        requests++;
         if (!again.isEmpty()) {
+            requests++;
             calls -= again.element().size();
             return again.remove();
         }
         Map.Entry<ReadMode, Deque<Waiting>> turn = waiting.entrySet().iterator().next();
         Deque<Waiting> queue = turn.getValue();
         List<Waiting> batch = first(queue);
+        requests++;
         calls -= batch.size();
-        waiting.remove(turn.getKey());
-        if (!queue.isEmpty()) {
+        if (queue.isEmpty()) {
+            waiting.remove(turn.getKey());
+        } else if (waiting.size() > 1) {
+            waiting.remove(turn.getKey());
             waiting.put(turn.getKey(), queue);
         }
         return batch;
     }
 
     private static List<Waiting> first(Deque<Waiting> queue) {
-        List<Waiting> batch = new ArrayList<>();
+        List<Waiting> batch = new ArrayList<>(Math.min(queue.size(), ITEMS_MAX));
         long weight = 0;
         while (!queue.isEmpty() && batch.size() < ITEMS_MAX) {
             weight += queue.element().weight();
@@ -163,6 +176,14 @@ final class RequestBatcher {
     }
 
     private void send(List<Waiting> batch) {
+        try {
+            Pending.whenDone(sendDue(batch), (done, failure) -> end(batch, failure));
+        } catch (RuntimeException | Error unexpected) {
+            end(batch, unexpected);
+        }
+    }
+
+    private CompletableFuture<?> sendDue(List<Waiting> batch) {
         List<Waiting> due = new ArrayList<>(batch.size());
         for (Waiting call : batch) {
             if (late(call)) {
@@ -172,21 +193,19 @@ final class RequestBatcher {
             }
         }
         if (due.isEmpty()) {
-            finished();
-            return;
+            return CompletableFuture.completedFuture(null);
         }
-        CompletableFuture<?> answered;
+        return due.size() > 1 || goesInBatch(due.get(0)) ? sendTogether(due) : sendAlone(due.get(0));
+    }
+
+    private void end(List<Waiting> batch, @Nullable Throwable failure) {
         try {
-            answered = due.size() > 1 || goesInBatch(due.get(0)) ? sendTogether(due) : sendAlone(due.get(0));
-        } catch (RuntimeException | OutOfMemoryError unexpected) {
-            answered = CompletableFuture.failedFuture(unexpected);
-        }
-        Pending.whenDone(answered, (done, failure) -> {
             if (failure != null) {
-                due.forEach(call -> abandon(call, Pending.cause(failure)));
+                batch.forEach(call -> abandon(call, Pending.cause(failure)));
             }
+        } finally {
             finished();
-        });
+        }
     }
 
     /** The error reaches only the thread that sends for all, so the others would wait for ever. */

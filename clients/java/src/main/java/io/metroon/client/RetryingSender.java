@@ -236,20 +236,20 @@ final class RetryingSender {
         private void attempt(java.net.URI endpoint, Duration timeout) {
             long began = nanoClock.getAsLong();
             Pending.whenDone(start(endpoint, timeout), (reply, failure) -> {
-                long took = nanoClock.getAsLong() - began;
-                // Timers have whole milliseconds. A stream lasts as long as its bytes need.
-                if (reply == null && took > timeout.toNanos() / 10 * 9) {
-                    backoffNanos = 2 * timeout.toNanos();
-                } else if (reply != null && reply.status() < 300 && this.timeout.isZero()) {
-                    adaptive().answered(took);
-                }
                 try {
+                    long took = nanoClock.getAsLong() - began;
+                    // Timers have whole milliseconds. A stream lasts as long as its bytes need.
+                    if (reply == null && took > timeout.toNanos() / 10 * 9) {
+                        backoffNanos = 2 * timeout.toNanos();
+                    } else if (reply != null && reply.status() < 300 && this.timeout.isZero()) {
+                        adaptive().answered(took);
+                    }
                     if (reply != null) {
                         answered(endpoint, reply);
                     } else {
                         failed(endpoint, Pending.cause(Objects.requireNonNull(failure)));
                     }
-                } catch (RuntimeException | OutOfMemoryError unexpected) {
+                } catch (RuntimeException | Error unexpected) {
                     maybeHappened = true;
                     lastFailure = endpoint + ": " + unexpected;
                     giveUp();
@@ -261,7 +261,7 @@ final class RetryingSender {
         private CompletableFuture<HttpReply> start(java.net.URI endpoint, Duration timeout) {
             try {
                 return exchange.start(endpoint, call, timeout);
-            } catch (RuntimeException | OutOfMemoryError unexpected) {
+            } catch (RuntimeException | Error unexpected) {
                 return CompletableFuture.failedFuture(unexpected);
             }
         }

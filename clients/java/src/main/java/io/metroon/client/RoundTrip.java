@@ -123,7 +123,7 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
                 return false;
             }
             answer = reader.reply(reader.takeBody());
-        } catch (IOException | RuntimeException | OutOfMemoryError failure) {
+        } catch (IOException | RuntimeException | Error failure) {
             fail(failure);
             return true;
         }

@@ -3,13 +3,21 @@ package io.metroon.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.client.loopback.LoopbackCluster;
+import java.net.URI;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /** What becomes of calls whose common request is refused as a whole. */
 class RequestBatcherTest {
@@ -61,12 +69,17 @@ class RequestBatcherTest {
         assertThat(cluster.effects()).isEqualTo(64);
     }
 
-    @Test
-    void aFullHeap_failsTheCallsOfItsRequest_andNoLaterOnes() {
+    static Stream<Error> errors() {
+        return Stream.of(new OutOfMemoryError("Java heap space"), new NoClassDefFoundError("its jar was replaced"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("errors")
+    void anError_failsTheCallsOfItsRequest_andNoLaterOnes(Error error) {
         AtomicBoolean full = new AtomicBoolean();
         client.onLanes((session, lanes) -> {
             if (full.get()) {
-                throw new OutOfMemoryError("Java heap space");
+                throw error;
             }
         });
         full.set(true);
@@ -79,6 +92,48 @@ class RequestBatcherTest {
         full.set(false);
 
         assertThat(client.createFile("/f")).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    /** The clock is read before a batch is built, before each attempt, and after its answer. */
+    @Test
+    void anErrorAtAnyStep_endsItsCall_andLeavesTheBatcherWorking() {
+        AtomicInteger steps = new AtomicInteger(-1);
+        Runnable step = () -> {
+            if (steps.getAndDecrement() == 0) {
+                throw new StackOverflowError();
+            }
+        };
+        LongSupplier clock = () -> {
+            step.run();
+            return System.nanoTime();
+        };
+        try (Transport transport = Transport.open(false, 4, Tls.USUAL)) {
+            Endpoints endpoints = new Endpoints(List.of(URI.create(cluster.endpoints())), Routing.LEADER);
+            Discovery none = new Discovery(transport, endpoints, System::nanoTime, false, Map.of());
+            RetryingSender sender = new RetryingSender(transport, endpoints, none, Duration.ofSeconds(30), clock);
+            Executor threads = task -> {
+                step.run();
+                transport.execute(task);
+            };
+            RequestBatcher batcher =
+                    new RequestBatcher(new Requests(sender, new IdempotencyKeys(clock), Map.of()), threads, 1, clock);
+
+            for (int failing = 0; ; failing++) {
+                steps.set(failing);
+                CompletableFuture<OperationReply> call = batcher.submit(
+                        new KeyedOperation(new Operation.GetStat("/")),
+                        ReadMode.LINEARIZABLE,
+                        System.nanoTime() + Duration.ofMinutes(1).toNanos());
+
+                assertThat(call.handle((reply, failure) -> "ended"))
+                        .as("after an error at step %d", failing)
+                        .succeedsWithin(Duration.ofSeconds(20));
+                if (steps.get() >= 0) {
+                    assertThat(call).isCompleted();
+                    return;
+                }
+            }
+        }
     }
 
     @Test
