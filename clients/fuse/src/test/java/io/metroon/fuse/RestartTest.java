@@ -27,15 +27,19 @@ import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.SharedState;
 import io.metroon.testing.Effort;
+import io.metroon.testing.Relay;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -873,6 +877,71 @@ class RestartTest {
 
             assertThat(isFree(flock)).isTrue();
             assertThat(dueReleases(here)).isZero();
+        }
+    }
+
+    /** Leaves a due unlock of a flock(2), and returns a descriptor that keeps the lease. */
+    private static ModelKernel.Descriptor loseAnUnlock(Machine here) {
+        var stays = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+        var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR);
+        lock(here, holder, true, LockType.EXCLUSIVE);
+        here.network.losesRequests = true;
+        here.kernel.close(holder);
+        return stays;
+    }
+
+    /** Refuses so many changes after the first batch of reads, in which the next process asks for the handles that it keeps. */
+    private static void refuseReleases(Machine here, int times, Relay.Refusal refusal) {
+        AtomicBoolean asked = new AtomicBoolean();
+        AtomicInteger left = new AtomicInteger(times);
+        here.network.losesRequests = false;
+        here.network.refuses = request -> {
+            boolean changes = request.contains("Idempotency-Key");
+            if (!changes && request.startsWith("POST /v1/batch")) {
+                asked.set(true);
+            }
+            return Optional.of(refusal).filter(due -> changes && asked.get() && left.getAndDecrement() > 0);
+        };
+    }
+
+    @Test
+    void releasesThatAFullDiskRefusesAfterACrash_areSentAgain() throws IOException {
+        try (Machine here = impatientMount()) {
+            loseAnUnlock(here);
+
+            here.crashAndWaitLonger(() -> refuseReleases(here, 2, new Relay.Refusal(507, "ENOSPC")));
+
+            assertThat(handles()).isOne();
+            assertThat(isFree(true)).isTrue();
+        }
+    }
+
+    @Test
+    void aDiskThatStaysFullAfterACrash_costsTheLease_andLeavesTheMountReadable() throws IOException {
+        rest.putContent("/f", "readable");
+        try (Machine here = impatientMount()) {
+            var stays = loseAnUnlock(here);
+
+            here.restart(true, () -> refuseReleases(here, Integer.MAX_VALUE, new Relay.Refusal(507, "ENOSPC")));
+            here.network.refuses = null;
+
+            assertThatThrownBy(() -> here.kernel.write(stays, 0, "x")).hasMessage("EIO");
+            assertThat(here.kernel.stat(ROOT, "f").size()).isEqualTo(8);
+        }
+    }
+
+    @Test
+    void releasesWhoseLoginIsRefusedAfterACrash_areLeftToTheNextProcess() throws IOException {
+        try (Machine here = impatientMount()) {
+            loseAnUnlock(here);
+            assertThatThrownBy(() -> here.crashAndWaitLonger(
+                            () -> refuseReleases(here, Integer.MAX_VALUE, new Relay.Refusal(401, "EAUTH"))))
+                    .hasCauseInstanceOf(RefusedException.class);
+
+            here.restart(true, () -> here.network.refuses = null);
+
+            assertThat(handles()).isOne();
+            assertThat(isFree(true)).isTrue();
         }
     }
 

@@ -40,6 +40,11 @@ public final class BlockingMetroonClient implements AutoCloseable {
         this.client = client;
     }
 
+    /** As {@link MetroonClient#timeout()}. */
+    public Duration timeout() {
+        return operations.timeout();
+    }
+
     /** As {@link MetroonClient#reading(ReadMode)}. */
     public BlockingMetroonClient reading(ReadMode mode) {
         return new BlockingMetroonClient(client, operations.reading(mode));

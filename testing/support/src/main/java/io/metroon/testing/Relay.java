@@ -2,6 +2,7 @@ package io.metroon.testing;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -10,10 +11,13 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Passes bytes between a client and a node, counts those of replies, and can hold requests or replies back, or lose a reply. */
 public final class Relay implements AutoCloseable {
@@ -23,6 +27,9 @@ public final class Relay implements AutoCloseable {
     /** Whether a request ends its connection, and reaches no node. */
     public volatile boolean losesRequests;
 
+    /** Gets the text of requests in pieces, and returns the refusal with which the relay answers in the node's place. */
+    public volatile @Nullable Function<String, Optional<Refusal>> refuses;
+
     private final ServerSocket listener;
     private final List<Socket> sockets = new CopyOnWriteArrayList<>();
     private volatile String node;
@@ -30,6 +37,16 @@ public final class Relay implements AutoCloseable {
     private volatile String heldText = "";
     private volatile CompletableFuture<Void> earlierGate = gate;
     private volatile CompletableFuture<Void> replyGate = CompletableFuture.completedFuture(null);
+
+    public record Refusal(int status, String code) {
+        private byte[] reply() {
+            String body = "{\"code\":\"" + code + "\",\"detail\":\"refused by the relay\"}";
+            return ("HTTP/1.1 " + status
+                            + " Refused\r\nContent-Type: application/problem+json\r\nConnection: close\r\nContent-Length: "
+                            + body.length() + "\r\n\r\n" + body)
+                    .getBytes(StandardCharsets.US_ASCII);
+        }
+    }
 
     public Relay(String node) {
         this.node = node;
@@ -126,6 +143,15 @@ public final class Relay implements AutoCloseable {
                     gate.join();
                 }
                 if (requests ? losesRequests : loseNextReply.getAndSet(false)) {
+                    return;
+                }
+                var rule = refuses;
+                Optional<Refusal> refusal = requests && rule != null
+                        ? rule.apply(new String(bytes, 0, length, StandardCharsets.ISO_8859_1))
+                        : Optional.empty();
+                if (refusal.isPresent()) {
+                    from.getOutputStream().write(refusal.get().reply());
+                    in.transferTo(OutputStream.nullOutputStream());
                     return;
                 }
                 to.getOutputStream().write(bytes, 0, length);

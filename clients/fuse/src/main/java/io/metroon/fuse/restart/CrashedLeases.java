@@ -1,6 +1,7 @@
 package io.metroon.fuse.restart;
 
 import io.metroon.client.BlockingMetroonClient;
+import io.metroon.client.ErrorCode;
 import io.metroon.client.Handle;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonPath;
@@ -13,6 +14,8 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -28,8 +31,31 @@ import java.util.stream.Stream;
  */
 record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
     private static final int BATCH_MAX = 200;
+    private static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
+    /** Waits for a full disk as for an outage. After the timeout it leaves all leases to expire, so that the mount can be read. */
     static CrashedLeases fence(
+            BlockingMetroonClient cluster,
+            Collection<Descriptor> all,
+            Predicate<Descriptor> keeps,
+            RecentHandles recent,
+            List<ReleaseRecords.Due> releases) {
+        long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
+        while (true) {
+            try {
+                return attempt(cluster, all, keeps, recent, releases);
+            } catch (RefusedException refused) {
+                if (!refused.is(ErrorCode.ENOSPC)) {
+                    throw refused;
+                } else if (System.nanoTime() - deadlineNanos >= 0) {
+                    return new CrashedLeases(Set.of(), 0, List.of());
+                }
+                LockSupport.parkNanos(PAUSE_NANOS);
+            }
+        }
+    }
+
+    private static CrashedLeases attempt(
             BlockingMetroonClient cluster,
             Collection<Descriptor> all,
             Predicate<Descriptor> keeps,
@@ -73,7 +99,7 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
         return new CrashedLeases(valid, kept, holders);
     }
 
-    /** Those whose operation the cluster has not refused. Any other failure is thrown. */
+    /** Those whose operation the cluster has not refused. Any other failure is thrown, and so is a refusal that says nothing about the operation: for the login or a full disk. */
     private static <T> List<T> accepted(BlockingMetroonClient client, List<T> all, Function<T, Operation> operation) {
         List<T> accepted = new ArrayList<>();
         for (int first = 0; first < all.size(); first += BATCH_MAX) {
@@ -82,7 +108,9 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
             for (int i = 0; i < some.size(); i++) {
                 if (!(answers.get(i) instanceof Outcome.Failed failed)) {
                     accepted.add(some.get(i));
-                } else if (!(failed.cause() instanceof RefusedException)) {
+                } else if (!(failed.cause() instanceof RefusedException refused)
+                        || refused.is(ErrorCode.EAUTH)
+                        || refused.is(ErrorCode.ENOSPC)) {
                     throw failed.cause();
                 }
             }
