@@ -30,8 +30,12 @@ record Handovers(OpenFiles files, Calls calls) {
     /** Stores all writes, and gives each reader a handle, so that its file stays if it is deleted in between. */
     void prepare(Collection<OpenFile> opens) {
         files.flushAll();
-        // The next process knows nothing of them.
-        Waits.repeatable(calls.unknown.settle(calls.client));
+        try {
+            // The next process knows nothing of them.
+            Waits.repeatable(calls.unknown.settle(calls.client));
+        } catch (RefusedException login) {
+            // A handover is how a mount gets another token.
+        }
         for (CompletableFuture<?> held : files.hold(
                 opens.stream().filter(open -> !open.path().isInSnapshot()).toList())) {
             try {

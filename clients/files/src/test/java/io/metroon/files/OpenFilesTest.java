@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -1397,6 +1398,19 @@ class OpenFilesTest {
         letHeldChangeArrive();
 
         assertThat(direct.readString(A)).isEqualTo("new");
+    }
+
+    @Tag("full")
+    @Test
+    void aChangeThatStaysUnknown_doesNotPreventAHandoverWithARefusedLogin() {
+        OpenFiles last = over(client.within(Duration.ofSeconds(2)));
+        OpenFile file = last.open(A, CREATE);
+        relay.holdChanges();
+        assertThatThrownBy(() -> file.append(text("late"))).isInstanceOf(OutcomeUnknownException.class);
+        relay.passLaterRequests();
+        relay.refuses = request -> Optional.of(new Relay.Refusal(401, "EAUTH"));
+
+        assertThat(last.suspend(Map.of(7L, file), Set.of(7L)).opens()).hasSize(1);
     }
 
     /** A node that hangs may still execute the first, over what was acknowledged meanwhile. */
