@@ -108,8 +108,9 @@ final class RequestBatcher {
         if (calls >= WAITING_MAX) {
             return false;
         }
+        waiting.computeIfAbsent(call.mode, mode -> new ArrayDeque<>()).add(call);
         calls++;
-        return waiting.computeIfAbsent(call.mode, mode -> new ArrayDeque<>()).add(call);
+        return true;
     }
 
     /** Otherwise the end of a request sends the calls that wait. */
