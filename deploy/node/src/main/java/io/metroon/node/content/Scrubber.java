@@ -95,11 +95,11 @@ final class Scrubber implements ContentStore.Pace {
             next = noted;
         }
         allSound = false;
-        if (!recheck()) {
-            return;
-        }
         boolean sound = next == 0;
         for (; next < Backlog.PARTS; next++) {
+            if (!recheck()) {
+                return;
+            }
             notePosition();
             followPlace();
             Optional<Scrub> found = scrub(next, false);

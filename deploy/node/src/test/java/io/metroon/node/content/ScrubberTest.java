@@ -40,6 +40,7 @@ class ScrubberTest {
     private final Map<Integer, Scrub> foundInPart = new HashMap<>();
     private final List<Integer> partsRead = new ArrayList<>();
     private ContentCounts counts = new ContentCounts();
+    private int knowsChunksAfter;
     private int failsOnceIn = -1;
     private int losesLeadIn = -1;
     private boolean leads = true;
@@ -171,6 +172,20 @@ class ScrubberTest {
     }
 
     @Test
+    void damage_isReadAgainAsSoonAsTheStateHasCaughtUp() throws IOException {
+        foundInPart.put(200, new Scrub(0, 0, 2));
+        scrubber(MINUTE).round();
+        foundInPart.clear();
+        Scrubber restarted = restart();
+        partsRead.clear();
+        knowsChunksAfter = 2;
+
+        restarted.round();
+
+        assertThat(partsRead).startsWith(0, 1, 200, 2);
+    }
+
+    @Test
     void damageOnTheDisks_outlastsARestart_unlessTheContentHasMovedMeanwhile() throws IOException {
         place = Placement.Kind.DISKS;
         foundInPart.put(3, new Scrub(0, 0, 1));
@@ -245,7 +260,7 @@ class ScrubberTest {
                 store,
                 () -> place,
                 new OneChunkInEachPart(),
-                () -> true,
+                () -> partsRead.size() >= knowsChunksAfter,
                 counts);
     }
 
