@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The block after the one in which a batch begins. It starts with interim identifiers: those of the records in the block before it.
+ * The block after the one in which a small batch begins, or the batch after a small one. It starts with interim identifiers: those of the records in the block before it.
  *
  * <p>A record and its identifier must be in different blocks. Two adjacent blocks are one request to the disk, while both ends of a
  * segment are two. So a batch that stays in its block writes only interim identifiers. The first batch that leaves the block writes

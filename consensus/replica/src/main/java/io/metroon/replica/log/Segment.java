@@ -32,7 +32,9 @@ final class Segment {
     private int ordinals;
     private long highestSlot;
     private long lastLsn;
-    /** Absent from a skip until the next batch. */
+    /** Whether new identifiers are open. Then the next batch needs an interim block, since recovery may look for one. */
+    private boolean opens;
+
     private @Nullable Tail tail;
     /** The newest identifier at the end of the segment, if it is open. */
     private @Nullable Identifier open;
@@ -79,6 +81,11 @@ final class Segment {
         return flushed;
     }
 
+    /** The bytes of all records written and of their identifiers. */
+    int used() {
+        return flushed + ordinals * Identifier.BYTES;
+    }
+
     DiskFile file() {
         return file;
     }
@@ -112,14 +119,19 @@ final class Segment {
         addZeros(firstRecord(config.length, settings.blockBytes()) - records.position());
     }
 
-    /** Adds the start of a batch, which gets an interim block. */
-    void addBatch(RecordHeader batch) {
-        if (settings.interimIdentifiers()) {
-            tail = new Tail(
-                    batch,
-                    tail == null ? new InterimBlock(number, nextPlace(), settings.blockBytes()) : tail.interim());
-            lastLsn = batch.lsn();
+    /**
+     * Adds the start of a batch.
+     *
+     * @param interim whether interim identifiers may do for it, and for the next one
+     */
+    void addBatch(RecordHeader batch, boolean interim) {
+        if (tail != null) {
+            tail = new Tail(batch, tail.interim());
+        } else if (interim || opens) {
+            tail = new Tail(batch, new InterimBlock(number, nextPlace(), settings.blockBytes()));
         }
+        opens = interim;
+        lastLsn = batch.lsn();
         add(batch, EMPTY);
     }
 
@@ -182,10 +194,10 @@ final class Segment {
     }
 
     private void identify(RecordHeader header, int place) {
-        Identifier identifier = new Identifier(header, place, settings.interimIdentifiers());
+        Identifier identifier = new Identifier(header, place, opens);
         identifiers.add(identifier);
         ordinals++;
-        identifiersDue |= tail == null || open == null;
+        identifiersDue |= tail == null || open == null || !opens;
         if (tail != null) {
             tail.interim().add(identifier);
         }
@@ -199,6 +211,7 @@ final class Segment {
         if (!identifiers.isEmpty()) {
             identifiers.add(identifiers.removeLast().closed());
         }
+        opens = false;
         identifiersDue = true;
         flushBatches();
     }

@@ -68,6 +68,8 @@ final class SegmentScan {
     private long lastLsn;
     /** The last LSN of the newest batch that has left its block. Up to there, payloads may be where interim blocks would start. */
     private long skippedThrough;
+    /** Whether a part of the current batch never reached the disk. It may have had a skip, and no batch after it was synced. */
+    private boolean torn;
 
     private SegmentScan(SegmentReader reader, LogSettings settings) {
         this.reader = reader;
@@ -216,6 +218,7 @@ final class SegmentScan {
             ordinal = Optional.ofNullable(ordinalByOffset.get(offset)).orElse(ordinal) + 1;
         }
         lastLsn = header.lsn();
+        torn &= header.kind() != RecordKind.BATCH;
         int after = offset + header.sizeOnDisk();
         end = header.kind() == RecordKind.SEGMENT ? Segment.firstRecord(header.length(), settings.blockBytes()) : after;
         return Segment.headerPlace(end, settings.sectorBytes());
@@ -224,6 +227,7 @@ final class SegmentScan {
     private int gap(int offset, int limit, InterimBlock.Content interim) throws IOException {
         boolean zero = reader.isZero(offset, RecordHeader.BYTES);
         items.add(new Gap(offset, zero, zero || isUnidentified(offset, interim)));
+        torn |= zero;
         int next = reader.nextHeader(offset + 8, limit);
         int identified = Stream.concat(ordinalByOffset.keySet().stream(), interim.byOffset().keySet().stream())
                 .mapToInt(Integer::intValue)
@@ -245,7 +249,7 @@ final class SegmentScan {
         boolean atEnd =
                 ordinal < identifiers.size() && (identifiers.get(ordinal).isPresent() || !isZeroIdentifier(ordinal));
         return !atEnd
-                && !interim.damaged()
+                && (torn || !interim.damaged())
                 && interim.byOffset().keySet().stream().allMatch(place -> place < offset);
     }
 

@@ -44,6 +44,7 @@ public final class WriteAheadLog implements AutoCloseable {
     private long markedLsn;
     private long markedChosen;
     private int nextSliceAt;
+    private boolean interimAllowed;
     private boolean failed;
 
     /**
@@ -148,6 +149,14 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
+     * Lets small batches use an {@link InterimBlock}. Call it only when no earlier release can open this log any more: after a crash, one would
+     * take the damage of their records for the end of the log.
+     */
+    public void allowInterimIdentifiers() {
+        interimAllowed = settings.interimIdentifiers();
+    }
+
+    /**
      * Writes records; they are durable after the next {@link #sync}. After a {@link NoSpaceException}, some of them may
      * have been written. Call it again with the same arguments when there is space; it continues where it stopped.
      *
@@ -185,12 +194,12 @@ public final class WriteAheadLog implements AutoCloseable {
      * segment, so that a slow disk has an even load and the spare is ready before {@link #isNearlyOutOfSpace} asks for it.
      */
     private void keepPace() throws IOException {
-        if (active.end() < nextSliceAt) {
+        if (active.used() < nextSliceAt) {
             return;
         }
-        nextSliceAt = active.end() + Math.min(files.sliceBytes(), active.size() / 16);
+        nextSliceAt = active.used() + Math.min(files.sliceBytes(), active.size() / 16);
         try {
-            files.extendSpareTo(active.end() * 5L / 4);
+            files.extendSpareTo(active.used() * 5L / 4);
         } catch (NoSpaceException e) {
             nextSliceAt = Integer.MAX_VALUE; // reported by prepareSpare, and by the append that needs the segment
         }
@@ -235,7 +244,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 begun = false;
             }
             if (!begun) {
-                beginBatch(last, chosenUpTo);
+                beginBatch(last, chosenUpTo, interimAllowed && isSmall(records));
                 begun = true;
             }
             int place = active.add(LogRecords.header(record, lastLsn + 1, payload), payload);
@@ -251,9 +260,16 @@ public final class WriteAheadLog implements AutoCloseable {
         return active.fits(payload.length + 2 * RecordHeader.BYTES);
     }
 
-    private void beginBatch(long last, long chosenUpTo) {
-        active.addBatch(BatchHeaders.batch(
-                config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenUpTo, chosenAbove));
+    /** Larger batches would leave their block too often to gain, and each time waste the rest of it. */
+    private boolean isSmall(List<LogRecord> batch) {
+        return LogRecord.weightOf(batch) <= settings.blockBytes() / 3;
+    }
+
+    private void beginBatch(long last, long chosenUpTo, boolean interim) {
+        active.addBatch(
+                BatchHeaders.batch(
+                        config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenUpTo, chosenAbove),
+                interim);
         markedLsn = durableLsn;
         markedChosen = chosenUpTo;
     }
@@ -341,7 +357,7 @@ public final class WriteAheadLog implements AutoCloseable {
             if (!active.fits(0)) {
                 roll();
             }
-            beginBatch(lastLsn, chosenMark);
+            beginBatch(lastLsn, chosenMark, false);
             active.flush();
         } catch (NoRoomForSegment full) {
             // The next append reports that.
@@ -438,7 +454,7 @@ public final class WriteAheadLog implements AutoCloseable {
      * the segment is reserved for this log.
      */
     public boolean isNearlyOutOfSpace() {
-        return !files.hasSpare() && active.end() > active.size() - active.size() / 8;
+        return !files.hasSpare() && active.used() > active.size() - active.size() / 8;
     }
 
     /** The last LSN written. */

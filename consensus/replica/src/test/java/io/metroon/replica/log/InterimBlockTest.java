@@ -8,6 +8,7 @@ import io.metroon.consensus.LogRecord;
 import io.metroon.replica.disk.MemoryDisk;
 import io.metroon.testing.Seeds;
 import java.io.IOException;
+import java.util.List;
 import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
@@ -51,15 +52,15 @@ class InterimBlockTest {
             }
             model.append(0, batch);
         }
+    }
 
-        /** The disk with this block of the last segment full of garbage. */
-        MemoryDisk damage(MemoryDisk disk, int block) throws IOException {
-            MemoryDisk damaged = disk.copy();
-            String last = "log/" + SegmentFiles.name(model.log.segments());
-            damaged.overwrite(last, 2 * block, (byte) 0xa5);
-            damaged.overwrite(last, 2 * block + 1, (byte) 0x5a);
-            return damaged;
-        }
+    /** The disk with this block of the last segment full of garbage. */
+    private static MemoryDisk damage(LogModel model, MemoryDisk disk, int block) throws IOException {
+        MemoryDisk damaged = disk.copy();
+        String last = "log/" + SegmentFiles.name(model.log.segments());
+        damaged.overwrite(last, 2 * block, (byte) 0xa5);
+        damaged.overwrite(last, 2 * block + 1, (byte) 0x5a);
+        return damaged;
     }
 
     static LongStream seeds() {
@@ -88,6 +89,45 @@ class InterimBlockTest {
         assertThat(opened.faults()).isEmpty();
     }
 
+    @Test
+    void untilTheyAreAllowed_andForLargeBatches_eachBatchWritesTheSegmentsEnd_andSkipsNothing() throws IOException {
+        for (boolean allowed : new boolean[] {false, true}) {
+            MemoryDisk disk = new MemoryDisk(4_096);
+            LogSettings settings = LogSettings.ofSegments(1 << 20);
+            WriteAheadLog.format(disk, LogModel.DIRECTORY, settings, LogModel.META);
+            WriteAheadLog log = WriteAheadLog.open(disk, LogModel.DIRECTORY, settings, LogModel.META, 0)
+                    .log();
+            if (allowed) {
+                log.allowInterimIdentifiers();
+            }
+            int length = allowed ? 2_000 : 200;
+            for (int slot = 1; slot <= 20; slot++) {
+                log.append(List.of(accepted(slot, 1, length)), slot, 0);
+                assertThat(disk.dirtyBlocks())
+                        .filteredOn(dirty -> dirty.name().endsWith(".segment"))
+                        .anyMatch(dirty -> dirty.block() == 255)
+                        .allMatch(dirty -> dirty.block() == 255 || dirty.block() <= 1 + 20 * (length + 240) / 4_096);
+                log.sync();
+            }
+        }
+    }
+
+    @Test
+    void aDamagedBlock_inAnUnsyncedBatchWhoseSkipIsLost_endsTheLog() throws IOException {
+        LogModel model = new LogModel(new MemoryDisk(SECTOR), SETTINGS);
+        model.append(0, accepted(1, 1, 250));
+        model.sync();
+        model.append(0, accepted(2, 1, 2 * BLOCK), accepted(3, 1, 2 * BLOCK));
+        List<MemoryDisk.DirtyBlock> dirty = model.disk.dirtyBlocks();
+        // The batch begins in block 1, and its records are in blocks 2 to 6.
+        MemoryDisk left = model.disk.afterCrash(
+                i -> dirty.get(i).block() >= 4 && dirty.get(i).block() < 20, true);
+
+        for (int block = 2; block <= 6; block++) {
+            model.check(model.reopen(damage(model, left, block)));
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("seeds")
     void everySubsetOfUnsyncedSectors_isNoDamage(long seed) throws IOException {
@@ -113,7 +153,7 @@ class InterimBlockTest {
             long kept = crash < 2 ? -crash : random.nextLong();
             MemoryDisk left = writer.model.disk.afterCrash(i -> (kept >> i & 1) == 1, true);
             for (int block = 0; block < BLOCKS; block++) {
-                RecoveredLog opened = writer.model.reopen(writer.damage(left, block));
+                RecoveredLog opened = writer.model.reopen(damage(writer.model, left, block));
                 writer.model.check(opened);
                 assertThat(opened.faults()).as("block %d", block).isEmpty();
             }
@@ -127,7 +167,7 @@ class InterimBlockTest {
         for (int one = 0; one < BLOCKS; one++) {
             for (int other = one + 1; other < BLOCKS; other++) {
                 try {
-                    MemoryDisk damaged = writer.damage(writer.damage(writer.model.disk, one), other);
+                    MemoryDisk damaged = damage(writer.model, damage(writer.model, writer.model.disk, one), other);
                     writer.model.check(writer.model.reopen(damaged));
                 } catch (StoreRefusedException e) {
                     assertThat(e.reason()).isEqualTo(StoreRefusedException.Reason.AMNESIA);

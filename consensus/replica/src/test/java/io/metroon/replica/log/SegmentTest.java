@@ -81,8 +81,9 @@ class SegmentTest {
             byte[] payload = LogRecords.payload(record);
             if (lsn == 1 || random.nextBoolean()) {
                 RecordHeader batch = BatchHeaders.batch(1, lsn - 1, lsn, Ballot.NONE, 0, lsn, 0, 0);
-                often.addBatch(batch);
-                once.addBatch(batch);
+                boolean interim = random.nextInt(5) > 0;
+                often.addBatch(batch, interim);
+                once.addBatch(batch, interim);
             }
             often.add(LogRecords.header(record, lsn, payload), payload);
             once.add(LogRecords.header(record, lsn, payload), payload);

@@ -54,6 +54,22 @@ class WriteAheadLogTest {
     }
 
     @Test
+    void theLastEighthOfASegmentWithoutASpare_isReserved_alsoWithSmallRecords() throws IOException {
+        LogSettings large = LogSettings.ofSegments(1 << 20);
+        MemoryDisk own = new MemoryDisk(4_096);
+        WriteAheadLog.format(own, DIRECTORY, large, META);
+        WriteAheadLog log = WriteAheadLog.open(own, DIRECTORY, large, META, 0).log();
+        own.limit(large.segmentBytes() + 4_096);
+        while (!log.isNearlyOutOfSpace()) {
+            log.append(List.of(accepted(log.lastLsn() + 1, 1, 20)), log.lastLsn() + 1, 0);
+        }
+
+        log.append(List.of(accepted(log.lastLsn() + 1, 1, large.segmentBytes() / 10)), log.lastLsn() + 1, 0);
+
+        assertThat(log.segments()).isOne();
+    }
+
+    @Test
     void newLog_isEmpty() throws IOException {
         fresh(disk).close();
         RecoveredLog opened = open(disk);
@@ -332,17 +348,17 @@ class WriteAheadLogTest {
     @Test
     void aRelease_afterTheLastHeadWasLost_leavesNothingThatLooksLost() throws IOException {
         WriteAheadLog log = fresh(disk);
-        fill(log, 1, 60);
+        fill(log, 1, 80);
         assertThat(log.segments()).isEqualTo(2);
         log.close();
         String last = DIRECTORY + "/" + SegmentFiles.name(2);
         disk.flip(last, 8, 1);
         disk.flip(last, Identifier.place(SMALL.segmentBytes(), 0) + 8, 1);
         WriteAheadLog recovered = open(disk).log();
-        recovered.release(59);
+        recovered.release(79);
         recovered.close();
 
-        assertThat(WriteAheadLog.open(disk, DIRECTORY, SMALL, META, 59).findings())
+        assertThat(WriteAheadLog.open(disk, DIRECTORY, SMALL, META, 79).findings())
                 .isEmpty();
     }
 
