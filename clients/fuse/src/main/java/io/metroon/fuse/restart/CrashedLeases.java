@@ -40,14 +40,13 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
             Predicate<Descriptor> keeps,
             RecentHandles recent,
             List<ReleaseRecords.Due> releases) {
-        long deadlineNanos = System.nanoTime() + cluster.timeout().toNanos();
-        while (true) {
+        for (long pausedNanos = 0; ; pausedNanos += PAUSE_NANOS) {
             try {
                 return attempt(cluster, all, keeps, recent, releases);
             } catch (RefusedException refused) {
                 if (!refused.is(ErrorCode.ENOSPC)) {
                     throw refused;
-                } else if (System.nanoTime() - deadlineNanos >= 0) {
+                } else if (pausedNanos >= cluster.timeout().toNanos()) {
                     return new CrashedLeases(Set.of(), 0, List.of());
                 }
                 LockSupport.parkNanos(PAUSE_NANOS);
