@@ -1,7 +1,6 @@
 package io.metroon.consensus;
 
 import io.metroon.consensus.epoch.EpochConfig;
-import java.util.List;
 
 /** A record of the write-ahead log. Records are numbered consecutively from 1: the LSN. */
 public sealed interface LogRecord {
@@ -11,15 +10,6 @@ public sealed interface LogRecord {
     /** Approximate size in bytes. */
     default int weight() {
         return 64;
-    }
-
-    /** The sum of their {@linkplain #weight weights}. */
-    static long weightOf(List<LogRecord> records) {
-        long bytes = 0;
-        for (LogRecord record : records) {
-            bytes += record.weight();
-        }
-        return bytes;
     }
 
     /**

@@ -91,11 +91,6 @@ final class Applier<R> {
         return machine.isShortOfSpace();
     }
 
-    /** See {@link StateMachine#mayBeDowngraded}; on any lane. */
-    boolean mayBeDowngraded() {
-        return machine.mayBeDowngraded();
-    }
-
     /** See {@link StateMachine#failedSlot}; on any lane. */
     long failedSlot() {
         return machine.failedSlot();

@@ -12,7 +12,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +36,6 @@ final class LogWriter {
     private static final int SLICE_PAUSE_FACTOR = 9;
 
     private final WriteAheadLog log;
-    private final BooleanSupplier mayBeDowngraded;
     private final Environment environment;
     private final Observer observer;
     private final LongConsumer onDurable;
@@ -65,13 +63,11 @@ final class LogWriter {
 
     LogWriter(
             WriteAheadLog log,
-            BooleanSupplier mayBeDowngraded,
             Environment environment,
             Observer observer,
             LongConsumer onDurable,
             Consumer<IOException> onBroken) {
         this.log = log;
-        this.mayBeDowngraded = mayBeDowngraded;
         this.environment = environment;
         this.observer = observer;
         this.onDurable = onDurable;
@@ -202,14 +198,11 @@ final class LogWriter {
 
     private void write(Batch batch) throws IOException {
         long from = environment.clock().monotonicNanos();
-        if (!mayBeDowngraded.getAsBoolean()) {
-            log.allowInterimIdentifiers();
-        }
         log.append(batch.records(), batch.lastLsn(), batch.chosenUpTo());
         long written = environment.clock().monotonicNanos();
         long durable = log.sync();
         long synced = environment.clock().monotonicNanos();
-        if (synced - written < latencyNanos || LogRecord.weightOf(batch.records()) <= SMALL_BATCH_BYTES) {
+        if (synced - written < latencyNanos || isSmall(batch)) {
             latencyNanos = synced - written;
         }
         segments = log.segments();
@@ -219,6 +212,14 @@ final class LogWriter {
         });
         // Last, since the acknowledgement would wait for the metrics.
         observer.onSynced(durable, batch.records().size(), synced - from);
+    }
+
+    private static boolean isSmall(Batch batch) {
+        long bytes = 0;
+        for (LogRecord record : batch.records()) {
+            bytes += record.weight();
+        }
+        return bytes <= SMALL_BATCH_BYTES;
     }
 
     /** How long a sync takes however few its bytes are; on any thread. */

@@ -106,7 +106,6 @@ final class ReplicaLoop<R> {
         peers = new PeerMessages(this, network, observer);
         log = new LogWriter(
                 recovered.log().log(),
-                applier::mayBeDowngraded,
                 environment,
                 observer,
                 lsn -> post(() -> durable(lsn)),

@@ -77,11 +77,6 @@ public interface StateMachine<R> {
         return false;
     }
 
-    /** Whether release 0.2.0 or an earlier one may still be started on this node. The log then writes only what they know. On any thread. */
-    default boolean mayBeDowngraded() {
-        return false;
-    }
-
     /**
      * Whether it takes no more entries, because the node stops. They stay in the log for the next start. Never true before the replica
      * has opened, and never false again.

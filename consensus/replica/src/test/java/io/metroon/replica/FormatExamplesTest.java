@@ -63,10 +63,7 @@ class FormatExamplesTest {
         LogSettings settings = new LogSettings(4_096, 256, true);
         WriteAheadLog.format(disk, "log", settings, META);
         WriteAheadLog log = WriteAheadLog.open(disk, "log", settings, META, 0).log();
-        log.allowInterimIdentifiers();
-        log.append(List.of(new LogRecord.Promised(1, BALLOT)), 1, 0);
-        log.sync();
-        log.append(List.of(new LogRecord.Accepted(1, entry(1))), 2, 0);
+        log.append(List.of(new LogRecord.Promised(1, BALLOT), new LogRecord.Accepted(1, entry(1))), 2, 0);
         log.sync();
         compare("log.md", SmallFile.read(disk, "log/0000000000000001.segment", 1 << 20));
     }

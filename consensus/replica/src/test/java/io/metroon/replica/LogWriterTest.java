@@ -8,7 +8,6 @@ import io.metroon.consensus.Effect;
 import io.metroon.consensus.Entry;
 import io.metroon.consensus.EntryKind;
 import io.metroon.consensus.LogRecord;
-import io.metroon.replica.disk.DiskFile;
 import io.metroon.replica.disk.SerialExecutor;
 import io.metroon.replica.log.Meta;
 import io.metroon.replica.log.MetaFile;
@@ -17,14 +16,11 @@ import io.metroon.replica.log.WriteAheadLog;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,7 +37,6 @@ class LogWriterTest {
     private WriteAheadLog log;
     private LogWriter writer;
     private long lsn;
-    private boolean mayBeDowngraded = true;
 
     @BeforeEach
     void open(Vertx vertx, @TempDir Path root) throws IOException {
@@ -54,8 +49,7 @@ class LogWriterTest {
         // Nothing is scheduled, so the clock starts no thread.
         Environment.Clock clock = new LiveCluster.TickingClock(Executors.newSingleThreadScheduledExecutor());
         Environment environment = new Environment(atOnce, logLane::add, atOnce, atOnce, clock, (reason, cause) -> {});
-        writer = new LogWriter(
-                log, () -> mayBeDowngraded, environment, Observer.NONE, durable -> duringSync.run(), failures::add);
+        writer = new LogWriter(log, environment, Observer.NONE, durable -> duringSync.run(), failures::add);
     }
 
     private void runLogLane() {
@@ -75,35 +69,6 @@ class LogWriterTest {
         duringSync = () -> {
             throw new IllegalStateException();
         };
-    }
-
-    @Test
-    void identifiersStayAwayFromTheSegmentsEnd_onlyOnceNoEarlierReleaseMayStart() throws IOException {
-        assertThat(changesOfTheSegmentsEnd(1)).isEqualTo(4);
-
-        mayBeDowngraded = false;
-
-        assertThat(changesOfTheSegmentsEnd(5)).isOne();
-    }
-
-    /** In four small writes. */
-    private int changesOfTheSegmentsEnd(long firstSlot) throws IOException {
-        Set<ByteBuffer> ends = new HashSet<>(Set.of(segmentsEnd()));
-        for (long slot = firstSlot; slot < firstSlot + 4; slot++) {
-            queue(slot, 1);
-            writer.flush(0);
-            runLogLane();
-            ends.add(segmentsEnd());
-        }
-        return ends.size() - 1;
-    }
-
-    private ByteBuffer segmentsEnd() throws IOException {
-        try (DiskFile file = cluster.faults(1).openForReading("log/0000000000000001.segment")) {
-            ByteBuffer end = ByteBuffer.allocate(4_096);
-            file.read(file.size() - end.capacity(), end);
-            return end.flip();
-        }
     }
 
     @Test

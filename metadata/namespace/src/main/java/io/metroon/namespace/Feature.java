@@ -154,9 +154,7 @@ public enum Feature {
     /** Housekeeping frees chunks also while deleted trees and snapshots are left to free. */
     CHUNKS_BESIDE_TREES(14),
     /** A change of a user can require that the password was not set since it was read. */
-    CONDITIONAL_USERS(14),
-    /** A node's log may have the identifiers of its newest records only in the block after them. */
-    INTERIM_IDENTIFIERS(14);
+    CONDITIONAL_USERS(14);
 
     private final int level;
 

@@ -5,8 +5,8 @@ package io.metroon.replica.log;
  *
  * @param segmentBytes of each segment file, a multiple of {@code blockBytes}; the log keeps one more as a spare
  * @param blockBytes what the disk writes as a whole; a write that was never synced is lost or kept by such blocks
- * @param identifiers whether each vote's identity is written a second time, in another block of the same segment; it
- *     lets one damaged block never hide which slot was voted in
+ * @param identifiers whether each vote's identity is written a second time, far from the vote, in the same segment; costs
+ *     64 bytes a record and lets one damaged block never hide which slot was voted in
  */
 public record LogSettings(int segmentBytes, int blockBytes, boolean identifiers) {
     /**
@@ -38,11 +38,6 @@ public record LogSettings(int segmentBytes, int blockBytes, boolean identifiers)
     /** Bytes that a disk writes atomically even if the power fails: 512, or a block if that is smaller. */
     int sectorBytes() {
         return Math.min(512, blockBytes);
-    }
-
-    /** Whether batches have an {@link InterimBlock}. A block must hold the start of a batch, a record and a skip. */
-    boolean interimIdentifiers() {
-        return identifiers && blockBytes >= 3 * RecordHeader.BYTES;
     }
 
     /** The largest payload of one record: half a segment, so that two always fit. */

@@ -90,21 +90,6 @@ record RecordHeader(
         return new RecordHeader(RecordKind.IDENTITY, epoch, lsn, slot, ballot, extra, stamp, hash, 0, 0);
     }
 
-    /**
-     * Repeats this start of a batch as a skip: its payload is the rest of a block and the interim identifiers after it.
-     *
-     * @param lsnBefore of the last record before it
-     * @param size on disk, a multiple of 8
-     */
-    RecordHeader asSkip(long lsnBefore, int size) {
-        return new RecordHeader(kind, epoch, lsnBefore, slot, ballot, extra, stamp, hash, size - BYTES - 1, 0);
-    }
-
-    /** Whether it was made by {@link #asSkip}. Its payload has no checksum. */
-    boolean isSkip() {
-        return kind == RecordKind.BATCH && length > 0;
-    }
-
     /** The entry with this payload. */
     Entry entry(byte[] payload) {
         return new Entry(slot, ballot, EntryKind.ofCode(extra), stamp, payload, hash);

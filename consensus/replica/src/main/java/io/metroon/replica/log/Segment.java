@@ -5,19 +5,16 @@ import io.metroon.replica.disk.DiskFile;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The segment that is being written: records from the start, identifiers from the end. Both are buffered, and {@link #flush} writes
- * each in one write. {@link #flushBatches} saves the second write while the records stay in one block: see {@link InterimBlock}.
+ * each in one write.
  *
  * <p>The first write into a block covers all of it, with the zeros that the rest has anyway. A segment was filled long before its use, and
  * may have left the page cache. For a part of a block, the kernel would then read from the disk while a vote waits.
  */
 final class Segment {
-    private static final byte[] EMPTY = {};
     private static final byte[] TRAILER = {-1, -1, -1, -1, -1, -1, -1, -1};
     private static final int BUFFER_MAX = 4 << 20;
     private static final int END_RESERVE = 2 * RecordHeader.BYTES + Identifier.BYTES;
@@ -31,18 +28,6 @@ final class Segment {
     private int flushed;
     private int ordinals;
     private long highestSlot;
-    private long lastLsn;
-    /** Whether new identifiers are open. Then the next batch needs an interim block, since recovery may look for one. */
-    private boolean opens;
-
-    private @Nullable Tail tail;
-    /** The newest identifier at the end of the segment, if it is open. */
-    private @Nullable Identifier open;
-    /** Whether the next flush must write the identifiers at the end of the segment. */
-    private boolean identifiersDue;
-
-    /** The newest batch, while it is in the block in which it began. */
-    private record Tail(RecordHeader batch, InterimBlock interim) {}
 
     /** A segment whose records end at {@code end}. */
     Segment(long number, DiskFile file, int size, LogSettings settings, int end, int ordinals, long highestSlot) {
@@ -101,13 +86,7 @@ final class Segment {
 
     /** Whether a record with a payload of this size can be added, and the END record after it. */
     boolean fits(int payloadLength) {
-        int place = nextPlace();
-        if (settings.interimIdentifiers()) {
-            int afterSkip = tail == null
-                    ? InterimBlock.startAfter(place, settings.blockBytes()) + Identifier.BYTES
-                    : tail.interim().end();
-            place = headerPlace(afterSkip, settings.sectorBytes());
-        }
+        int place = headerPlace(position(), settings.sectorBytes());
         long end = (long) place + RecordHeader.sizeOnDisk(payloadLength);
         return end + END_RESERVE + settings.blockBytes() <= Identifier.place(size, ordinals + 1);
     }
@@ -119,31 +98,14 @@ final class Segment {
         addZeros(firstRecord(config.length, settings.blockBytes()) - records.position());
     }
 
-    /**
-     * Adds the start of a batch.
-     *
-     * @param interim whether interim identifiers may do for it, and for the next one
-     */
-    void addBatch(RecordHeader batch, boolean interim) {
-        if (tail != null) {
-            tail = new Tail(batch, tail.interim());
-        } else if (interim || opens) {
-            tail = new Tail(batch, new InterimBlock(number, nextPlace(), settings.blockBytes()));
-        }
-        opens = interim;
-        lastLsn = batch.lsn();
-        add(batch, EMPTY);
-    }
-
     /** Adds a record and returns its offset. */
     int add(RecordHeader header, byte[] payload) {
-        if (tail != null && !leavesRoomForSkip(header, tail.interim())) {
-            skip(tail);
+        int place = headerPlace(position(), settings.sectorBytes());
+        reserve(place - position() + header.sizeOnDisk());
+        while (position() < place) {
+            records.put((byte) 0);
         }
-        int place = nextPlace();
-        addZeros(place - position());
         put(header, payload, place);
-        lastLsn = header.lsn();
         boolean identified = header.kind() == RecordKind.END || (header.kind().isNumbered() && settings.identifiers());
         if (identified) {
             identify(header, place);
@@ -154,32 +116,6 @@ final class Segment {
             highestSlot = Math.max(highestSlot, header.ballot().round());
         }
         return place;
-    }
-
-    private int nextPlace() {
-        return headerPlace(position(), settings.sectorBytes());
-    }
-
-    private boolean leavesRoomForSkip(RecordHeader header, InterimBlock interim) {
-        return headerPlace(nextPlace() + header.sizeOnDisk(), settings.sectorBytes()) < interim.start();
-    }
-
-    /** Goes on behind the interim identifiers. One write covers both blocks, so it repeats them. */
-    private void skip(Tail left) {
-        InterimBlock interim = left.interim();
-        int place = nextPlace();
-        addZeros(place - position());
-        reserve(RecordHeader.BYTES);
-        left.batch().asSkip(lastLsn, interim.end() - place).put(records, number, place);
-        addInterim(interim, interim.end() - interim.start());
-        tail = null;
-        identifiersDue = true;
-    }
-
-    private void addInterim(InterimBlock interim, int length) {
-        addZeros(interim.start() - position());
-        reserve(length);
-        records.put(interim.bytes(), 0, length);
     }
 
     private void put(RecordHeader header, byte[] payload, int place) {
@@ -194,35 +130,16 @@ final class Segment {
     }
 
     private void identify(RecordHeader header, int place) {
-        Identifier identifier = new Identifier(header, place, opens);
-        identifiers.add(identifier);
+        identifiers.add(new Identifier(header, place));
         ordinals++;
-        identifiersDue |= tail == null || open == null || !opens;
-        if (tail != null) {
-            tail.interim().add(identifier);
-        }
     }
 
-    /** Writes what was added, and all identifiers to the end of the segment, with the last one closed. It is durable after a sync. */
+    /** Writes what was added; it is durable after a sync. */
     void flush() throws IOException {
-        if (identifiers.isEmpty() && open != null) {
-            identifiers.add(open);
-        }
-        if (!identifiers.isEmpty()) {
-            identifiers.add(identifiers.removeLast().closed());
-        }
-        opens = false;
-        identifiersDue = true;
-        flushBatches();
-    }
-
-    /** Writes what was added. Identifiers may be written only to the interim block. */
-    void flushBatches() throws IOException {
         int lowestIdentifier = Identifier.place(size, ordinals - 1);
-        if (identifiersDue && !identifiers.isEmpty()) {
+        if (!identifiers.isEmpty()) {
             flushIdentifiers(lowestIdentifier);
         }
-        identifiersDue = false;
         flushRecords(lowestIdentifier);
     }
 
@@ -234,15 +151,12 @@ final class Segment {
             identifiers.get(i).put(bytes, bytes.capacity() - (i + 1) * Identifier.BYTES, number);
         }
         file.write(start, bytes);
-        open = identifiers.getLast().open() ? identifiers.getLast() : null;
         identifiers.clear();
     }
 
     private void flushRecords(int lowestIdentifier) throws IOException {
         int end = position();
-        if (tail != null) {
-            addInterim(tail.interim(), settings.blockBytes());
-        } else if (blockEnd(end) > blockEnd(flushed)) {
+        if (blockEnd(end) > blockEnd(flushed)) {
             addZeros(Math.min(blockEnd(end), lowestIdentifier) - end);
         }
         file.write(flushed, records.flip());
@@ -260,9 +174,7 @@ final class Segment {
 
     private void addZeros(int count) {
         reserve(count);
-        int end = records.position() + count;
-        Arrays.fill(records.array(), records.position(), end, (byte) 0);
-        records.position(end);
+        records.put(new byte[count]);
     }
 
     private int position() {

@@ -49,13 +49,8 @@ final class SegmentReader {
         if (!isLoaded(offset, Identifier.BYTES)) {
             load(Math.max(0, offset + Identifier.BYTES - WINDOW), Identifier.BYTES); // they are read downwards
         }
-        return identifierAt(offset, segment);
-    }
-
-    /** The identifier at this offset, if its checksum with that salt is right. */
-    Optional<Identifier> identifierAt(int offset, long salt) {
         load(offset, Identifier.BYTES);
-        return Identifier.get(window, offset - windowAt, salt);
+        return Identifier.get(window, offset - windowAt, segment);
     }
 
     /** The payload of the record at this offset; not checked. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Stream;
 
 /**
  * Reads everything readable in one segment, in order. {@link Replay} decides what it means.
@@ -39,7 +38,7 @@ final class SegmentScan {
      * @param offset in the segment
      * @param state how much of it can be read
      * @param payload of a readable configuration; otherwise empty, since votes may be large and are read again when needed
-     * @param identified false if it is not whole, and its identifier was never written
+     * @param identified whether its identifier was written, damaged or not
      */
     record Found(RecordHeader header, int offset, State state, byte[] payload, boolean identified) implements Item {
         /** Bytes of payload that can be read. */
@@ -65,11 +64,6 @@ final class SegmentScan {
     private int ordinal;
     private int end;
     private boolean ended;
-    private long lastLsn;
-    /** The last LSN of the newest batch that has left its block. Up to there, payloads may be where interim blocks would start. */
-    private long skippedThrough;
-    /** Whether a part of the current batch never reached the disk. It may have had a skip, and no batch after it was synced. */
-    private boolean torn;
 
     private SegmentScan(SegmentReader reader, LogSettings settings) {
         this.reader = reader;
@@ -147,7 +141,14 @@ final class SegmentScan {
         int offset = 0;
         while (offset >= 0 && offset + RecordHeader.BYTES <= limit) {
             Optional<RecordHeader> header = reader.header(offset);
-            offset = header.isPresent() ? whole(header.get(), offset) : withoutHeader(offset, limit);
+            Optional<Identifier> identifier = identifierAt(offset);
+            if (header.isPresent()) {
+                offset = whole(header.get(), offset, identifier.isPresent() || !isUnidentified());
+            } else if (identifier.isPresent()) {
+                offset = identityOnly(identifier.get(), offset);
+            } else {
+                offset = gap(offset, limit);
+            }
             if (ended && isLast(header)) {
                 return;
             }
@@ -158,49 +159,22 @@ final class SegmentScan {
         return header.isPresent() && header.get().kind() == RecordKind.END;
     }
 
-    private int withoutHeader(int offset, int limit) throws IOException {
-        InterimBlock.Content interim = interimAfter(offset);
-        Optional<Identifier> identifier = identifierAt(offset, interim);
-        return identifier.isPresent() ? identityOnly(identifier.get(), offset) : gap(offset, limit, interim);
+    private Optional<Identifier> identifierAt(int offset) {
+        return Optional.ofNullable(ordinalByOffset.get(offset)).flatMap(identifiers::get);
     }
 
-    private InterimBlock.Content interimAfter(int offset) {
-        if (lastLsn < skippedThrough || !isOpen()) {
-            return InterimBlock.Content.NONE;
-        }
-        return InterimBlock.read(reader, InterimBlock.startAfter(offset, settings.blockBytes()), settings.blockBytes());
-    }
-
-    /** Whether the last identifier before the next record's is open, or damaged. */
-    private boolean isOpen() {
-        int index = Math.min(ordinal, identifiers.size()) - 1;
-        while (index >= 0 && identifiers.get(index).isEmpty() && isZeroIdentifier(index)) {
-            index--;
-        }
-        return index >= 0 && identifiers.get(index).map(Identifier::open).orElse(settings.interimIdentifiers());
-    }
-
-    private Optional<Identifier> identifierAt(int offset, InterimBlock.Content interim) {
-        return Optional.ofNullable(ordinalByOffset.get(offset))
-                .flatMap(identifiers::get)
-                .or(() -> Optional.ofNullable(interim.byOffset().get(offset)));
-    }
-
-    private int whole(RecordHeader header, int offset) {
+    private int whole(RecordHeader header, int offset, boolean identified) {
         int size = header.sizeOnDisk();
         if (header.length() < 0 || header.length() > reader.size() || offset + size > reader.size()) {
-            items.add(new Found(header, offset, State.DAMAGED, EMPTY, isIdentified(offset)));
+            items.add(new Found(header, offset, State.DAMAGED, EMPTY, identified));
             return -1; // impossible, since the header's checksum is right
         }
-        if (header.isSkip()) {
-            skippedThrough = header.hash().high();
-            items.add(new Found(header, offset, State.WHOLE, EMPTY, true));
-        } else if (header.length() == 0 || reader.isIntact(header, offset)) {
+        if (header.length() == 0 || reader.isIntact(header, offset)) {
             byte[] payload = header.kind().isVote() ? EMPTY : reader.payload(header, offset);
-            items.add(new Found(header, offset, State.WHOLE, payload, true));
+            items.add(new Found(header, offset, State.WHOLE, payload, identified));
         } else {
             State state = isUnwritten(offset, size) ? State.UNWRITTEN : State.DAMAGED;
-            items.add(new Found(header, offset, state, EMPTY, isIdentified(offset)));
+            items.add(new Found(header, offset, state, EMPTY, identified));
         }
         ended |= header.kind() == RecordKind.END;
         return advance(header, offset);
@@ -217,19 +191,18 @@ final class SegmentScan {
         if (header.kind() != RecordKind.BATCH) {
             ordinal = Optional.ofNullable(ordinalByOffset.get(offset)).orElse(ordinal) + 1;
         }
-        lastLsn = header.lsn();
-        torn &= header.kind() != RecordKind.BATCH;
         int after = offset + header.sizeOnDisk();
         end = header.kind() == RecordKind.SEGMENT ? Segment.firstRecord(header.length(), settings.blockBytes()) : after;
         return Segment.headerPlace(end, settings.sectorBytes());
     }
 
-    private int gap(int offset, int limit, InterimBlock.Content interim) throws IOException {
+    private int gap(int offset, int limit) throws IOException {
         boolean zero = reader.isZero(offset, RecordHeader.BYTES);
-        items.add(new Gap(offset, zero, zero || isUnidentified(offset, interim)));
-        torn |= zero;
+        boolean unidentified =
+                ordinal >= identifiers.size() || (identifiers.get(ordinal).isEmpty() && isZeroIdentifier(ordinal));
+        items.add(new Gap(offset, zero, zero || unidentified));
         int next = reader.nextHeader(offset + 8, limit);
-        int identified = Stream.concat(ordinalByOffset.keySet().stream(), interim.byOffset().keySet().stream())
+        int identified = ordinalByOffset.keySet().stream()
                 .mapToInt(Integer::intValue)
                 .filter(place -> place > offset)
                 .min()
@@ -240,17 +213,9 @@ final class SegmentScan {
         return Math.min(next, identified);
     }
 
-    private boolean isIdentified(int offset) {
-        return ordinalByOffset.containsKey(offset) || !isUnidentified(offset, interimAfter(offset));
-    }
-
-    /** Whether the identifier of the next record from this offset on was never written, in neither place. */
-    private boolean isUnidentified(int offset, InterimBlock.Content interim) {
-        boolean atEnd =
-                ordinal < identifiers.size() && (identifiers.get(ordinal).isPresent() || !isZeroIdentifier(ordinal));
-        return !atEnd
-                && (torn || !interim.damaged())
-                && interim.byOffset().keySet().stream().allMatch(place -> place < offset);
+    /** Whether the next record's identifier was never written. */
+    private boolean isUnidentified() {
+        return ordinal >= identifiers.size() || (identifiers.get(ordinal).isEmpty() && isZeroIdentifier(ordinal));
     }
 
     /** Whether any sector of the record is still zero, which a written record never is. */

@@ -44,7 +44,6 @@ public final class WriteAheadLog implements AutoCloseable {
     private long markedLsn;
     private long markedChosen;
     private int nextSliceAt;
-    private boolean interimAllowed;
     private boolean failed;
 
     /**
@@ -149,14 +148,6 @@ public final class WriteAheadLog implements AutoCloseable {
     }
 
     /**
-     * Lets small batches use an {@link InterimBlock}. Call it only when no earlier release can open this log any more: after a crash, one would
-     * take the damage of their records for the end of the log.
-     */
-    public void allowInterimIdentifiers() {
-        interimAllowed = settings.interimIdentifiers();
-    }
-
-    /**
      * Writes records; they are durable after the next {@link #sync}. After a {@link NoSpaceException}, some of them may
      * have been written. Call it again with the same arguments when there is space; it continues where it stopped.
      *
@@ -182,7 +173,7 @@ public final class WriteAheadLog implements AutoCloseable {
         LogRecords.check(rest, settings.payloadBytesMax());
         try {
             writeByEpoch(rest, chosenUpTo);
-            active.flushBatches();
+            active.flush();
             keepPace();
         } catch (IOException e) {
             throw failing(e);
@@ -244,7 +235,7 @@ public final class WriteAheadLog implements AutoCloseable {
                 begun = false;
             }
             if (!begun) {
-                beginBatch(last, chosenUpTo, interimAllowed && isSmall(records));
+                beginBatch(last, chosenUpTo);
                 begun = true;
             }
             int place = active.add(LogRecords.header(record, lastLsn + 1, payload), payload);
@@ -260,16 +251,11 @@ public final class WriteAheadLog implements AutoCloseable {
         return active.fits(payload.length + 2 * RecordHeader.BYTES);
     }
 
-    /** Larger batches would leave their block too often to gain, and each time waste the rest of it. */
-    private boolean isSmall(List<LogRecord> batch) {
-        return LogRecord.weightOf(batch) <= settings.blockBytes() / 3;
-    }
-
-    private void beginBatch(long last, long chosenUpTo, boolean interim) {
-        active.addBatch(
+    private void beginBatch(long last, long chosenUpTo) {
+        active.add(
                 BatchHeaders.batch(
                         config.epoch(), lastLsn, highestSlot, promised, durableLsn, last, chosenUpTo, chosenAbove),
-                interim);
+                EMPTY);
         markedLsn = durableLsn;
         markedChosen = chosenUpTo;
     }
@@ -357,7 +343,7 @@ public final class WriteAheadLog implements AutoCloseable {
             if (!active.fits(0)) {
                 roll();
             }
-            beginBatch(lastLsn, chosenMark, false);
+            beginBatch(lastLsn, chosenMark);
             active.flush();
         } catch (NoRoomForSegment full) {
             // The next append reports that.

@@ -78,6 +78,27 @@ class ExhaustiveRecoveryTest {
         }
     }
 
+    /** Disks damage neighbouring blocks together. That is why identifiers are at the other end of the segment. */
+    @Test
+    void anyRunOfOverwrittenBlocks_amongTheRecordsOfABusyLog_losesNoIdentity() throws IOException {
+        int votes = 30;
+        LogModel model = new LogModel(new MemoryDisk(4_096), LogSettings.ofSegments(64 << 10));
+        for (int slot = 1; slot <= votes; slot++) {
+            model.append(0, accepted(slot, 1, 200));
+            model.sync();
+        }
+        for (int first = 1; first <= 8; first++) {
+            MemoryDisk damaged = model.disk.copy();
+            for (int last = first; last <= 8; last++) {
+                damaged.overwrite(FIRST, last, (byte) 0xa5);
+                RecoveredLog opened = model.reopen(damaged.copy());
+                model.check(opened);
+                assertThat(opened.faults()).isEmpty();
+                assertThat(LogModel.votes(opened)).hasSize(votes);
+            }
+        }
+    }
+
     private static void requireIdentities(LogModel model, RecoveredLog opened, int valuesLostMax) {
         assertThat(opened.lastLsn()).isEqualTo(model.appended());
         assertThat(opened.faults()).isEmpty();

@@ -43,7 +43,6 @@ final class LogModel {
         this.settings = settings;
         WriteAheadLog.format(disk, DIRECTORY, settings, META);
         this.log = WriteAheadLog.open(disk, DIRECTORY, settings, META, 0).log();
-        log.allowInterimIdentifiers();
     }
 
     static LogRecord promised(long round) {

@@ -3,7 +3,6 @@ package io.metroon.replica.log;
 import static io.metroon.replica.log.LogModel.accepted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.metroon.consensus.Ballot;
 import io.metroon.consensus.LogRecord;
 import io.metroon.replica.disk.DiskFile;
 import io.metroon.testing.Seeds;
@@ -79,16 +78,10 @@ class SegmentTest {
             int length = 1 + random.nextInt(random.nextInt(20) == 0 ? 3 * BLOCK : 300);
             LogRecord record = accepted(lsn, 1, often.fits(length) ? length : 1);
             byte[] payload = LogRecords.payload(record);
-            if (lsn == 1 || random.nextBoolean()) {
-                RecordHeader batch = BatchHeaders.batch(1, lsn - 1, lsn, Ballot.NONE, 0, lsn, 0, 0);
-                boolean interim = random.nextInt(5) > 0;
-                often.addBatch(batch, interim);
-                once.addBatch(batch, interim);
-            }
             often.add(LogRecords.header(record, lsn, payload), payload);
             once.add(LogRecords.header(record, lsn, payload), payload);
             for (int flushes = random.nextInt(3); flushes > 0; flushes--) {
-                often.flushBatches();
+                often.flush();
             }
         }
         often.flush();

@@ -474,11 +474,6 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     }
 
     @Override
-    public boolean mayBeDowngraded() {
-        return !Feature.INTERIM_IDENTIFIERS.isIn(namespace.featureLevel());
-    }
-
-    @Override
     public boolean hasStopped() {
         return namespace.isOverfull();
     }
