@@ -152,7 +152,7 @@ final class Connections {
         Collections.rotate(addresses, -1 - addresses.indexOf(silent));
         for (InetAddress address : addresses) {
             try {
-                return open(new InetSocketAddress(address, hop.getPort()), deadlineNanos);
+                return open(new InetSocketAddress(address, hop.getPort()), deadlineNanos, true);
             } catch (IOException failed) {
                 first = first == null ? failed : first;
                 if (failed instanceof SocketTimeoutException) {
@@ -168,7 +168,10 @@ final class Connections {
 
     /** Connects to one address of the host. */
     Connection open(InetAddress address, Duration timeout) throws IOException {
-        return open(new InetSocketAddress(address, route.firstHop().getPort()), System.nanoTime() + timeout.toNanos());
+        return open(
+                new InetSocketAddress(address, route.firstHop().getPort()),
+                System.nanoTime() + timeout.toNanos(),
+                true);
     }
 
     /**
@@ -187,13 +190,16 @@ final class Connections {
         }
     }
 
-    private Connection open(InetSocketAddress address, long deadlineNanos) throws IOException {
+    private Connection open(InetSocketAddress address, long deadlineNanos, boolean mayRenewLogin) throws IOException {
         Connection connection = new Connection(address);
         try {
             add(connection);
             long now = System.nanoTime();
             connection.connect(now + Math.min(deadlineNanos - now, TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLIS_MAX)));
-            route.tunnel(connection, deadlineNanos);
+            if (!route.tunnel(connection, deadlineNanos, mayRenewLogin)) {
+                discard(connection);
+                return open(address, deadlineNanos, false);
+            }
             if (route.hasTls()) {
                 connection.secure(tls.engine(route.endpoint().getHost(), port(route.endpoint())), deadlineNanos);
             }

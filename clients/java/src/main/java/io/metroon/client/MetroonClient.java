@@ -546,7 +546,8 @@ public final class MetroonClient implements AutoCloseable {
         /**
          * Optimizes for programs that send a few requests and exit: starting the client takes a tenth of the processor
          * time. Each download occupies a thread, and the JDK looks up the names of hosts. Requests other than large
-         * uploads and watches go through the JVM's proxy, if it has one. Off by default.
+         * uploads and watches go through the JVM's proxy, if it has one. Its {@link java.net.Authenticator} gives the
+         * password for SOCKS 5, or for Basic at an HTTP proxy. Off by default.
          */
         public Builder quickStart(boolean enabled) {
             quickStart = enabled;

@@ -325,7 +325,7 @@ final class RetryingSender {
             if (reply.status() < 300) {
                 return false;
             }
-            if (reply.isOfProxy()) {
+            if (reply.isOfProxy() || reply.status() == ProxyLogin.REQUIRED) {
                 return true;
             }
             if (!call.marksReplayedRefusals()) {

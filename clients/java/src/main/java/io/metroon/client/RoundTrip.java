@@ -25,10 +25,14 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     private final Connections connections;
     private final HttpCall call;
     private final Consumer<CallingThread.Work> threads;
-    private final ReplyReader reader;
     private final ByteBuffer body;
     private final Duration timeout;
+    private ReplyReader reader;
     private @Nullable ByteBuffer head;
+    /** The login for the proxy that is in {@link #head}. */
+    private @Nullable String proxyLogin;
+
+    private boolean mayRenewLogin = true;
     /** Null if any address of the host will do. */
     private @Nullable InetAddress address;
 
@@ -122,6 +126,14 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
             if (used == null || !exchange(used, awaited)) {
                 return false;
             }
+            if (reader.status() == ProxyLogin.REQUIRED && mayRenewLogin && connections.route.isForwarded()) {
+                if (!mayBlock) {
+                    return false; // an authenticator may wait for a person
+                }
+                if (rewindWithLogin(used)) {
+                    return run(awaited);
+                }
+            }
             answer = reader.reply(reader.takeBody());
         } catch (IOException | RuntimeException | Error failure) {
             fail(failure);
@@ -136,9 +148,31 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
         return true;
     }
 
+    /** After a 407, with which the proxy has passed nothing on. Returns whether the request can begin again, with another login. */
+    private boolean rewindWithLogin(Connection used) throws IOException {
+        sent = false;
+        mayRenewLogin = false;
+        Route route = connections.route;
+        if (!route.login().renew(route, used.address, proxyLogin, reader.proxyChallenges())) {
+            return false;
+        }
+        connections.discard(used);
+        connection = null;
+        head = null;
+        body.rewind();
+        written = false;
+        unwritable = false;
+        reader = new ReplyReader(call.method().equals("HEAD"));
+        return true;
+    }
+
     /** Null if a new connection takes time, and this may be a thread that must heed interrupts. */
     private @Nullable Connection connect() throws IOException {
-        head = head == null ? call.encode(connections.route, body) : head;
+        if (head == null) {
+            Route route = connections.route;
+            proxyLogin = route.isForwarded() ? route.login().value() : null;
+            head = (proxyLogin == null ? call : call.withHeader(ProxyLogin.HEADER, proxyLogin)).encode(route, body);
+        }
         Connection idle = connections.reuse(System.nanoTime());
         if (idle != null && address != null && !idle.address.getAddress().equals(address)) {
             connections.discard(idle);

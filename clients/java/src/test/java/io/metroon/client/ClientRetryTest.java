@@ -460,6 +460,7 @@ class ClientRetryTest {
         "401, EAUTH, true",
         "507, ENOSPC, true",
         "404, '', true",
+        "407, '', true",
         "302, '', true"
     })
     void aRefusedRetryOfWebHdfsOrWebDav_isFinal_exceptForALoginALowDiskOrAProxy(

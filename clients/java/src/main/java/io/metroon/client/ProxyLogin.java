@@ -1,0 +1,93 @@
+package io.metroon.client;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Authenticator;
+import java.net.InetSocketAddress;
+import java.net.PasswordAuthentication;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.Base64;
+import java.util.Objects;
+import java.util.Properties;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Basic login (RFC 7617) at an HTTP proxy. The JVM's {@link Authenticator} gets the same question as from {@code HttpURLConnection}. It may
+ * ask a person, so its answer is kept until the proxy refuses it. Thread-safe.
+ */
+final class ProxyLogin {
+    static final int REQUIRED = 407;
+    static final String HEADER = "proxy-authorization";
+
+    private volatile @Nullable String value;
+
+    /** For {@link #HEADER}; null until the proxy has asked. */
+    @Nullable String value() {
+        return value;
+    }
+
+    /**
+     * Takes a 407, and returns whether there is another login to try. May block.
+     *
+     * @param proxy the address that has answered
+     * @param refused the login of that request
+     * @param challenges its {@code Proxy-Authenticate}
+     */
+    synchronized boolean renew(Route route, InetSocketAddress proxy, @Nullable String refused, String challenges)
+            throws IOException {
+        // Otherwise a request that was refused at the same time has asked already.
+        if (Objects.equals(value, refused)) {
+            value = ask(route, proxy, challenges);
+        }
+        return value != null && !value.equals(refused);
+    }
+
+    private static @Nullable String ask(Route route, InetSocketAddress proxy, String challenges) throws IOException {
+        Matcher basic = Pattern.compile("(?i)(?:^|,)\\s*Basic\\b(.*)").matcher(challenges);
+        if (!basic.find() || isDisabled(route.hasTls() ? "tunneling" : "proxying")) {
+            return null;
+        }
+        PasswordAuthentication login = Authenticator.requestPasswordAuthentication(
+                route.firstHop().getHostString(),
+                proxy.getAddress(),
+                proxy.getPort(),
+                "http",
+                parameter(basic.group(1), "realm"),
+                "basic",
+                route.endpoint().toURL(),
+                Authenticator.RequestorType.PROXY);
+        if (login == null) {
+            return null;
+        }
+        boolean utf8 = parameter(basic.group(1), "charset").equalsIgnoreCase("UTF-8");
+        String both = login.getUserName() + ":" + new String(login.getPassword());
+        return "Basic " + Base64.getEncoder().encodeToString(both.getBytes(utf8 ? UTF_8 : ISO_8859_1));
+    }
+
+    private static String parameter(String challenge, String name) {
+        Matcher found = Pattern.compile("(?i)\\b" + name + "\\s*=\\s*(?:\"([^\"]*)\"|([^\\s,]*))")
+                .matcher(challenge);
+        return found.find() ? Objects.requireNonNullElse(found.group(1), found.group(2)) : "";
+    }
+
+    /** The JDK's default stands in a file, which no public class reads. */
+    private static boolean isDisabled(String use) {
+        Properties defaults = new Properties();
+        try (InputStream in =
+                Files.newInputStream(Path.of(System.getProperty("java.home"), "conf", "net.properties"))) {
+            defaults.load(in);
+        } catch (IOException unreadable) {
+            // The JDK, too, then has no defaults.
+        }
+        String name = "jdk.http.auth." + use + ".disabledSchemes";
+        String schemes = System.getProperty(name, defaults.getProperty(name, ""));
+        return Arrays.stream(schemes.split(",")).map(String::strip).anyMatch("Basic"::equalsIgnoreCase);
+    }
+}
