@@ -1,14 +1,16 @@
 package io.metroon.client;
 
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
+import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * disk: its halves are then sent again. So are calls for whose results the reply had no room.
  *
  * <p>A call that waited for its batch may exceed its timeout by the time it waited.
+ *
+ * <p>A full heap loses no call: each change of the queues allocates first, and a thread that has to take or end a batch waits for memory.
  */
+@SuppressWarnings("JdkObsolete") // an ArrayDeque that fails to grow loses all its elements
 final class RequestBatcher {
     /** Half of the server's limit for a batch, so that no batch takes long to decode. */
     private static final int ITEMS_MAX = 500;
@@ -32,20 +37,29 @@ final class RequestBatcher {
 
     static final int CONTENT_MAX = 64 << 10;
     private static final int WAITING_MAX = 100_000;
+    private static final long FULL_HEAP_PAUSE_NANOS = 10_000_000;
 
     private final Requests sender;
     private final int requestsMax;
     private final LongSupplier nanoClock;
     private final Executor transport;
     private final AtomicBoolean pumping = new AtomicBoolean();
-    /** The waiting calls of each mode, none empty; the mode whose turn it is comes first. */
-    private final Map<ReadMode, Deque<Waiting>> waiting = new LinkedHashMap<>();
+    private final Map<ReadMode, ModeQueue> waiting = new HashMap<>();
+
+    /** The queues that have calls form a ring, so that passing the turn allocates nothing. It is the turn of the one after this. */
+    private @Nullable ModeQueue last;
 
     /** Batches that were not executed. They go before all that waits. */
-    private final Deque<List<Waiting>> again = new ArrayDeque<>();
+    private final Deque<List<Waiting>> again = new LinkedList<>();
 
     private int calls;
     private int requests;
+
+    /** The waiting calls of one mode. */
+    private static final class ModeQueue {
+        final Deque<Waiting> calls = new LinkedList<>();
+        ModeQueue next = this;
+    }
 
     /** A waiting call. */
     private record Waiting(
@@ -108,8 +122,16 @@ final class RequestBatcher {
         if (calls >= WAITING_MAX) {
             return false;
         }
-        waiting.computeIfAbsent(call.mode, mode -> new ArrayDeque<>()).add(call);
+        ModeQueue queue = waiting.computeIfAbsent(call.mode, mode -> new ModeQueue());
+        queue.calls.add(call);
         calls++;
+        if (queue.calls.size() == 1) {
+            if (last != null) {
+                queue.next = last.next;
+                last.next = queue;
+            }
+            last = queue;
+        }
         return true;
     }
 
@@ -123,19 +145,41 @@ final class RequestBatcher {
             try {
                 transport.execute(this::pump);
             } catch (RuntimeException | Error noTask) {
-                pump(); // or no call would ever be sent again
+                // Or no call would ever be sent again.
+                // First with the flag set, so that a batch that ends at once doesn't lead back here.
+                try {
+                    sendAll();
+                } finally {
+                    pump();
+                }
             }
         }
     }
 
     private void pump() {
         pumping.set(false);
-        try {
-            for (List<Waiting> batch = take(); !batch.isEmpty(); batch = take()) {
-                send(batch);
+        sendAll();
+    }
+
+    private void sendAll() {
+        while (true) {
+            try {
+                for (List<Waiting> batch = take(); !batch.isEmpty(); batch = take()) {
+                    send(batch);
+                }
+                return;
+            } catch (OutOfMemoryError full) {
+                awaitMemory();
             }
-        } catch (OutOfMemoryError full) {
-            pumpSoon();
+        }
+    }
+
+    /** Leaving the work to another thread would need memory, too. */
+    private static void awaitMemory() {
+        try {
+            LockSupport.parkNanos(FULL_HEAP_PAUSE_NANOS);
+        } catch (OutOfMemoryError unlinked) {
+            // The first use of a class allocates.
         }
     }
 
@@ -149,29 +193,34 @@ final class RequestBatcher {
             calls -= again.element().size();
             return again.remove();
         }
-        Map.Entry<ReadMode, Deque<Waiting>> turn = waiting.entrySet().iterator().next();
-        Deque<Waiting> queue = turn.getValue();
-        List<Waiting> batch = first(queue);
+        ModeQueue before = Objects.requireNonNull(last);
+        ModeQueue turn = before.next;
+        List<Waiting> batch = first(turn.calls);
+        if (batch.size() == turn.calls.size()) {
+            waiting.remove(batch.get(0).mode); // first, since the JVM allocates when it links a record's equals
+            before.next = turn.next;
+            last = turn == before ? null : before;
+        } else {
+            for (int i = 0; i < batch.size(); i++) {
+                turn.calls.remove();
+            }
+            last = turn;
+        }
         requests++;
         calls -= batch.size();
-        if (queue.isEmpty()) {
-            waiting.remove(turn.getKey());
-        } else if (waiting.size() > 1) {
-            waiting.remove(turn.getKey());
-            waiting.put(turn.getKey(), queue);
-        }
         return batch;
     }
 
+    /** A copy of the first calls, as many as fit into a request. */
     private static List<Waiting> first(Deque<Waiting> queue) {
         List<Waiting> batch = new ArrayList<>(Math.min(queue.size(), ITEMS_MAX));
         long weight = 0;
-        while (!queue.isEmpty() && batch.size() < ITEMS_MAX) {
-            weight += queue.element().weight();
-            if (!batch.isEmpty() && weight > WEIGHT_MAX) {
+        for (Waiting call : queue) {
+            weight += call.weight();
+            if (batch.size() == ITEMS_MAX || (!batch.isEmpty() && weight > WEIGHT_MAX)) {
                 break;
             }
-            batch.add(queue.remove());
+            batch.add(call);
         }
         return batch;
     }
@@ -201,8 +250,13 @@ final class RequestBatcher {
 
     private void end(List<Waiting> batch, @Nullable Throwable failure) {
         try {
-            if (failure != null) {
-                batch.forEach(call -> abandon(call, Pending.cause(failure)));
+            for (int i = 0; failure != null && i < batch.size(); ) {
+                try {
+                    abandon(batch.get(i), Pending.cause(failure));
+                    i++;
+                } catch (OutOfMemoryError full) {
+                    awaitMemory();
+                }
             }
         } finally {
             finished();
@@ -262,8 +316,8 @@ final class RequestBatcher {
     private void sendAgain(List<Waiting> batch) {
         if (!batch.isEmpty()) {
             synchronized (this) {
-                calls += batch.size();
                 again.add(batch);
+                calls += batch.size();
             }
         }
     }
