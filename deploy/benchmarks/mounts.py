@@ -3,7 +3,7 @@
 Metroon has three nodes and syncs every change. It is mounted twice, once with --delegate. SeaweedFS has one master, one filer and
 three volume servers with a copy each, and otherwise its defaults, which sync nothing. MooseFS has one master and three chunk servers with a
 copy each. It syncs its log, and its chunks in the background. bindfs passes calls to the local disk. The systems
-take turns in each round, and ratios are taken within a round. A table shows their median and their range.
+take turns in each round, during which the others are paused. Ratios are taken within a round. A table shows their median and their range.
 
 MooseFS needs root, for a network namespace. The baseline is another release of Metroon, whose launcher the variable BASELINE names.
 Three further systems take part only if they are named: "secured" has TLS and a user who isn't root, and "raft" the other engine.
@@ -34,6 +34,7 @@ from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 import lone
+from turns import Turns
 
 CHECKOUT = Path(__file__).resolve().parents[2]
 HOST = "127.0.0.1"
@@ -287,7 +288,11 @@ class Machine(contextlib.ExitStack):
     def __init__(self, work: Path) -> None:
         super().__init__()
         self.work = work
-        self.clusters: set[int] = set()
+        # The process ids of each cluster's nodes, by its port.
+        self.clusters: dict[int, list[int]] = {}
+        # Of each program that is started, and of a cluster's nodes for each system that uses it.
+        self.pids: list[int] = []
+        self.turns = Turns()
         # The port of the cluster behind each of Metroon's mounts.
         self.ports: dict[Path, int] = {}
         self.mounts_twice = False
@@ -306,6 +311,7 @@ class Machine(contextlib.ExitStack):
             process = subprocess.Popen(
                 command, cwd=self.work, stdin=subprocess.DEVNULL, stdout=output, stderr=output, start_new_session=True)
         self.callback(end, process)
+        self.pids.append(process.pid)
         deadline = time.monotonic() + START_SECONDS
         while not ready():
             if process.poll() is not None or time.monotonic() > deadline:
@@ -358,16 +364,17 @@ def require_free(port: int) -> int:
 
 
 def up(machine: Machine, launcher: Path, data: Path, port: int, *more: str) -> None:
-    machine.callback(lambda: subprocess.run([launcher, "down", "--data", data], capture_output=True, check=False))
-    run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port), *more)
+    if port not in machine.clusters:
+        machine.callback(lambda: subprocess.run([launcher, "down", "--data", data], capture_output=True, check=False))
+        run(launcher, "up", "--nodes", "3", "--data", data, "--http-port", str(port), *more)
+        machine.clusters[port] = [node["pid"] for node in json.loads((data / "cluster.json").read_text())["nodes"]]
+    machine.pids += machine.clusters[port]
 
 
 def metroon(machine: Machine, port: int, name: str = "metroon", *more: str, variable: str = "METROON", under: tuple[str, ...] = ()) -> Path:
     launcher = Path(os.environ[variable]).absolute()
     data = machine.work / variable.lower()
-    if port not in machine.clusters:
-        up(machine, launcher, data, port)
-        machine.clusters.add(port)
+    up(machine, launcher, data, port)
     run(launcher, "mkdir", "--data", data, f"/{name}")
     points = [machine.mount(one, lambda point: [*under, launcher, "mount", "--foreground", *more, "--data", data, f"/{name}", point])
               for one in ([name, f"{name}-second"] if machine.mounts_twice else [name])]
@@ -559,18 +566,23 @@ def guarded(call: Callable[[], float]) -> float:
 
 
 def lone_calls(machine: Machine, points: dict[str, Path], chosen: argparse.Namespace) -> lone.Rounds:
-    calls: dict[str, Callable[[int], float]] = {lone.FLOOR: functools.partial(lone.floor, machine.work)} if shutil.which("cc") else {}
+    # The system and the call, by title.
+    calls: dict[str, tuple[str, Callable[[int], float]]] = {}
+    if shutil.which("cc"):
+        calls[lone.FLOOR] = lone.FLOOR, functools.partial(lone.floor, machine.work)
     if "metroon" in points:
-        calls["a create by HTTP"] = functools.partial(lone.by_http, f"http://{HOST}:{machine.ports[points['metroon']]}")
+        calls["a create by HTTP"] = "metroon", functools.partial(lone.by_http, f"http://{HOST}:{machine.ports[points['metroon']]}")
     for name in (name for name in ("metroon", *VARIANTS, "baseline") if name in points):
-        calls[f"an empty file in the mount: {SYSTEMS[name].title}"] = functools.partial(lone.in_mount, points[name])
-    for title, call in calls.items():
+        calls[f"an empty file in the mount: {SYSTEMS[name].title}"] = name, functools.partial(lone.in_mount, points[name])
+    for title, (name, call) in calls.items():
         if title != lone.FLOOR:
-            warm_up(title, functools.partial(guarded, functools.partial(call, NEW_FILES if chosen.warm_up else 1)), chosen.warm_up)
+            with machine.turns.of(name):
+                warm_up(title, functools.partial(guarded, functools.partial(call, NEW_FILES if chosen.warm_up else 1)), chosen.warm_up)
     rounds: lone.Rounds = {title: [] for title in calls}
     for _ in range(chosen.rounds):
-        for title, call in calls.items():
-            rounds[title].append(guarded(functools.partial(call, chosen.files)))
+        for title, (name, call) in calls.items():
+            with machine.turns.of(name):
+                rounds[title].append(guarded(functools.partial(call, chosen.files)))
     return rounds
 
 
@@ -597,7 +609,7 @@ def local_copies(inputs: Inputs) -> float:
     return time.perf_counter() - began
 
 
-def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> tuple[Times, list[float]]:
+def measure(machine: Machine, points: dict[str, Path], jobs: list[str], inputs: Inputs, rounds: int) -> tuple[Times, list[float]]:
     """Also returns the seconds of the local copies in each round."""
     copies = []
     times: Times = {job: {system: [] for system in points} for job in jobs}
@@ -607,14 +619,16 @@ def measure(ports: dict[Path, int], points: dict[str, Path], jobs: list[str], in
             (points[system] / f"round-{number}").mkdir()
         for job in jobs:
             for system in systems:
-                port = ports.get(points[system])
-                before = counts(port) if port else (0, 0)
-                times[job][system].append(timed(job, points[system] / f"round-{number}", inputs))
-                after = counts(port) if port else (0, 0)
+                port = machine.ports.get(points[system])
+                with machine.turns.of(system):
+                    before = counts(port) if port else (0, 0)
+                    times[job][system].append(timed(job, points[system] / f"round-{number}", inputs))
+                    after = counts(port) if port else (0, 0)
                 cost = f", {after[0] - before[0]} log entries, {after[1] - before[1]} requests" if port else ""
                 print(f"round {number}, {job}, {system}: {times[job][system][-1]:.2f} s{cost}", file=sys.stderr, flush=True)
             if job == "write":
-                copies.append(local_copies(inputs))
+                with machine.turns.of(LOCAL_COPIES):
+                    copies.append(local_copies(inputs))
         systems = systems[1:] + systems[:1]
     return times, copies
 
@@ -654,6 +668,7 @@ def options() -> argparse.Namespace:
     parser.add_argument("--jobs", type=some_of([*JOBS, *LONE_JOBS]), default=[*JOBS, "lone"], help=",".join([*JOBS, *LONE_JOBS]))
     parser.add_argument("--systems", type=some_of(list(SYSTEMS)), default=[name for name in SYSTEMS if name not in VARIANTS],
                         help=",".join(SYSTEMS))
+    parser.add_argument("--no-pauses", action="store_true", help="let the other systems run while one is timed")
     parser.add_argument("--port", type=int, default=22000, help="the first of 220 ports that may be used (default: 22000)")
     parser.add_argument("--directory", type=Path, help="where the data goes while it runs (default: the temporary directory)")
     parser.add_argument("--json", type=Path, metavar="FILE", help="also write the seconds of each round to this file, for lone and new the ms")
@@ -662,6 +677,8 @@ def options() -> argparse.Namespace:
     chosen = parser.parse_args()
     if min(chosen.rounds, chosen.files, chosen.mebibytes) < 1 or chosen.warm_up < 0:
         parser.error("--rounds, --files and --mebibytes must be positive, and --warm-up not negative")
+    if not chosen.no_pauses and not hasattr(os, "pidfd_open"):
+        parser.error("this Python lacks os.pidfd_open: use another one, or --no-pauses")
     return chosen
 
 
@@ -671,7 +688,7 @@ def stop(number: int, _: object) -> None:
 
 def main() -> None:
     chosen = options()
-    for number in (signal.SIGALRM, signal.SIGHUP, signal.SIGINT, signal.SIGTERM):
+    for number in (signal.SIGALRM, signal.SIGHUP, signal.SIGINT, signal.SIGQUIT, signal.SIGTERM):
         signal.signal(number, stop)
     wanted = set(chosen.jobs)
     for job in reversed(JOBS):
@@ -693,7 +710,10 @@ def main() -> None:
             if SYSTEMS[name].variable not in os.environ:
                 print(f"{SYSTEMS[name].title} is left out: see --help", file=sys.stderr)
             elif SYSTEMS[name].program == "java" or shutil.which(SYSTEMS[name].program):
+                earlier = len(machine.pids)
                 points[name] = SYSTEMS[name].start(machine, chosen.port)
+                if not chosen.no_pauses:
+                    machine.turns.add(name, machine.pids[earlier:])
             else:
                 print(f"{SYSTEMS[name].title} is left out: {SYSTEMS[name].program} is not on the PATH", file=sys.stderr)
         if not points and not results:
@@ -705,8 +725,9 @@ def main() -> None:
             inputs = prepare(machine.work, chosen.files, chosen.mebibytes)
             small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
             for name, point in points.items():
-                warm_up_jobs(name, point, jobs, small, chosen.warm_up if SYSTEMS[name].program == "java" else 0)
-            times, copies = measure(machine.ports, points, jobs, inputs, chosen.rounds)
+                with machine.turns.of(name):
+                    warm_up_jobs(name, point, jobs, small, chosen.warm_up if SYSTEMS[name].program == "java" else 0)
+            times, copies = measure(machine, points, jobs, inputs, chosen.rounds)
             print(table(times, inputs), flush=True)
             results |= times
             if copies:
