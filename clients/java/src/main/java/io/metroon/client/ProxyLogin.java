@@ -14,21 +14,28 @@ import java.util.Arrays;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Basic login (RFC 7617) at an HTTP proxy. The JVM's {@link Authenticator} gets the same question as from {@code HttpURLConnection}. It may
- * ask a person, so its answer is kept until the proxy refuses it. Thread-safe.
+ * The login at a proxy. For Basic (RFC 7617), the JVM's {@link Authenticator} gets the same question as from {@code HttpURLConnection}. It may
+ * ask a person, so its answer is kept until the proxy refuses it.
+ *
+ * <p>Calls are retried many times a second, and a few wrong passwords can lock an account. So without a better login there is a pause, in which
+ * none is sent or asked for. Thread-safe.
  */
 final class ProxyLogin {
     static final int REQUIRED = 407;
     static final String HEADER = "proxy-authorization";
 
-    private volatile @Nullable String value;
+    private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
-    /** For {@link #HEADER}; null until the proxy has asked. */
+    private volatile @Nullable String value;
+    private volatile long pausedUntilNanos = System.nanoTime();
+
+    /** For {@link #HEADER}; null until the proxy has asked, and during a pause. */
     @Nullable String value() {
         return value;
     }
@@ -43,10 +50,22 @@ final class ProxyLogin {
     synchronized boolean renew(Route route, InetSocketAddress proxy, @Nullable String refused, String challenges)
             throws IOException {
         // Otherwise a request that was refused at the same time has asked already.
-        if (Objects.equals(value, refused)) {
-            value = ask(route, proxy, challenges);
+        if (Objects.equals(value, refused) && !isPaused()) {
+            String answer = ask(route, proxy, challenges);
+            value = Objects.equals(answer, refused) ? null : answer;
+            if (value == null) {
+                pause();
+            }
         }
-        return value != null && !value.equals(refused);
+        return value != null;
+    }
+
+    void pause() {
+        pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
+    }
+
+    boolean isPaused() {
+        return System.nanoTime() - pausedUntilNanos < 0;
     }
 
     private static @Nullable String ask(Route route, InetSocketAddress proxy, String challenges) throws IOException {

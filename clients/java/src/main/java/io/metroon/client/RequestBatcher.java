@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call that waited for its batch may exceed its timeout by the time it waited.
  *
- * <p>A full heap loses no call: each change of the queues allocates first, and a thread that has to take or end a batch waits for memory.
+ * <p>The heap may be full: each change of the queues allocates first, and a thread that has to take or end a batch waits for memory. The task that
+ * sends can still be lost before it begins. A later call then starts another.
  */
 @SuppressWarnings("JdkObsolete") // an ArrayDeque that fails to grow loses all its elements
 final class RequestBatcher {
@@ -38,12 +39,14 @@ final class RequestBatcher {
     static final int CONTENT_MAX = 64 << 10;
     private static final int WAITING_MAX = 100_000;
     private static final long FULL_HEAP_PAUSE_NANOS = 10_000_000;
+    private static final long PUMP_LOST_NANOS = 1_000_000_000;
 
     private final Requests sender;
     private final int requestsMax;
     private final LongSupplier nanoClock;
     private final Executor transport;
     private final AtomicBoolean pumping = new AtomicBoolean();
+    private volatile long pumpingSinceNanos;
     private final Map<ReadMode, ModeQueue> waiting = new HashMap<>();
 
     /** The queues that have calls form a ring, so that passing the turn allocates nothing. It is the turn of the one after this. */
@@ -141,17 +144,19 @@ final class RequestBatcher {
     }
 
     private void pumpSoon() {
-        if (pumping.compareAndSet(false, true)) {
-            try {
+        try {
+            long now = nanoClock.getAsLong();
+            if (pumping.compareAndSet(false, true) || now - pumpingSinceNanos > PUMP_LOST_NANOS) {
+                pumpingSinceNanos = now;
                 transport.execute(this::pump);
-            } catch (RuntimeException | Error noTask) {
-                // Or no call would ever be sent again.
-                // First with the flag set, so that a batch that ends at once doesn't lead back here.
-                try {
-                    sendAll();
-                } finally {
-                    pump();
-                }
+            }
+        } catch (RuntimeException | Error noTask) {
+            // Or no call would ever be sent again.
+            // First with the flag set, so that a batch that ends at once doesn't lead back here.
+            try {
+                sendAll();
+            } finally {
+                pump();
             }
         }
     }
@@ -302,7 +307,7 @@ final class RequestBatcher {
         if (whole != null && due.size() == 1 && (whole.status() == 400 || whole.status() == 413)) {
             return sendAlone(due.get(0)); // its own route words the refusal without a place in a batch
         }
-        if (whole != null && due.size() > 1 && !whole.is(ErrorCode.EAUTH)) {
+        if (whole != null && due.size() > 1 && !whole.is(ErrorCode.EAUTH) && whole.status() != ProxyLogin.REQUIRED) {
             sendAgain(due.subList(0, due.size() / 2));
             sendAgain(due.subList(due.size() / 2, due.size()));
         } else {

@@ -10,6 +10,7 @@ import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,11 +30,18 @@ record Route(URI endpoint, Proxy proxy, ProxyLogin login) {
         return new Route(endpoint, Proxy.NO_PROXY, new ProxyLogin());
     }
 
-    /** The first that a selector offers. The JVM's own follows properties such as {@code http.proxyHost}. */
-    static Route selected(URI endpoint, @Nullable ProxySelector selector) {
-        return selector == null
-                ? direct(endpoint)
-                : new Route(endpoint, selector.select(endpoint).get(0), new ProxyLogin());
+    /**
+     * The first that a selector offers. The JVM's own follows properties such as {@code http.proxyHost}.
+     *
+     * @param logins those of earlier routes. Tunnels have their own, since the JVM may forbid Basic for them alone
+     */
+    static Route selected(URI endpoint, @Nullable ProxySelector selector, Map<String, ProxyLogin> logins) {
+        if (selector == null) {
+            return direct(endpoint);
+        }
+        Proxy proxy = selector.select(endpoint).get(0);
+        return new Route(
+                endpoint, proxy, logins.computeIfAbsent(endpoint.getScheme() + " " + proxy, first -> new ProxyLogin()));
     }
 
     boolean hasTls() {
@@ -115,6 +123,7 @@ record Route(URI endpoint, Proxy proxy, ProxyLogin login) {
 
     /** RFC 1929. The question to the authenticator, and the user's name in place of an answer, are those of {@link java.net.Socket}. */
     private void logInToSocks(Connection connection, long deadlineNanos) throws IOException {
+        require(!login.isPaused(), "it has just refused the login");
         InetSocketAddress address = connection.address;
         PasswordAuthentication known = Authenticator.requestPasswordAuthentication(
                 firstHop().getHostString(),
@@ -133,7 +142,11 @@ record Route(URI endpoint, Proxy proxy, ProxyLogin login) {
                 .put((byte) password.length)
                 .put(password);
         connection.writeAll(request.array(), deadlineNanos);
-        require(connection.readExactly(2, deadlineNanos).get(1) == 0, "it refuses the login");
+        boolean accepted = connection.readExactly(2, deadlineNanos).get(1) == 0;
+        if (!accepted) {
+            login.pause();
+        }
+        require(accepted, "it refuses the login");
     }
 
     private void require(boolean accepted, String otherwise) throws IOException {

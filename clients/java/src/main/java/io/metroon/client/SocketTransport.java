@@ -57,6 +57,7 @@ final class SocketTransport implements Transport {
     private final boolean quickStart;
     private final int connectionsMax;
     private final Tls tls;
+    private final Map<String, ProxyLogin> proxyLogins = new ConcurrentHashMap<>();
     private final Supplier<VertxStreams> makeStreams;
     private @Nullable VertxStreams streams;
     private volatile boolean closed;
@@ -98,7 +99,9 @@ final class SocketTransport implements Transport {
     private RoundTrip trip(Map<URI, Connections> pools, URI endpoint, HttpCall call, Duration timeout) {
         Connections connections = pools.get(endpoint);
         if (connections == null) {
-            Route route = quickStart ? Route.selected(endpoint, ProxySelector.getDefault()) : Route.direct(endpoint);
+            Route route = quickStart
+                    ? Route.selected(endpoint, ProxySelector.getDefault(), proxyLogins)
+                    : Route.direct(endpoint);
             connections = pools.computeIfAbsent(
                     endpoint, first -> new Connections(route, connectionsMax, tls, this::resolve, timer));
             if (closed) {

@@ -15,8 +15,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,10 +37,14 @@ class RequestBatcherQueuesTest {
     private static volatile byte @Nullable [] spare;
 
     private static RequestBatcher batcher(Transport transport, Executor threads) {
+        return batcher(transport, threads, () -> 0);
+    }
+
+    private static RequestBatcher batcher(Transport transport, Executor threads, LongSupplier clock) {
         Endpoints endpoints = new Endpoints(List.of(URI.create("http://node.invalid")), Routing.LEADER);
         Discovery none = new Discovery(transport, endpoints, () -> 0, false, Map.of());
         RetryingSender sender = new RetryingSender(transport, endpoints, none, Duration.ofSeconds(1), () -> 0);
-        return new RequestBatcher(new Requests(sender, new IdempotencyKeys(() -> 0), Map.of()), threads, 1, () -> 0);
+        return new RequestBatcher(new Requests(sender, new IdempotencyKeys(() -> 0), Map.of()), threads, 1, clock);
     }
 
     @Test
@@ -91,6 +97,26 @@ class RequestBatcherQueuesTest {
 
         assertThat(depths).hasSize(20);
         assertThat(depths.get(19)).isEqualTo(depths.get(1));
+    }
+
+    @Test
+    void aTaskThatIsLost_isMadeUpForByALaterCall() {
+        AtomicLong nanos = new AtomicLong();
+        List<Runnable> tasks = new ArrayList<>();
+        try (Transport transport = Transport.open(true, 1, Tls.USUAL)) {
+            RequestBatcher batcher = batcher(transport, tasks::add, nanos::get);
+            List<CompletableFuture<?>> calls = new ArrayList<>();
+            calls.add(batcher.submit(STAT, ReadMode.STALE, 0));
+            calls.add(batcher.submit(STAT, ReadMode.STALE, 0));
+            assertThat(tasks).hasSize(1);
+            tasks.clear();
+            nanos.set(TimeUnit.SECONDS.toNanos(2));
+
+            calls.add(batcher.submit(STAT, ReadMode.STALE, 0));
+            List.copyOf(tasks).forEach(Runnable::run);
+
+            assertThat(calls).allMatch(CompletableFuture::isDone);
+        }
     }
 
     @Test

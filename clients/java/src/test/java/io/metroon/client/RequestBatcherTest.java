@@ -60,6 +60,13 @@ class RequestBatcherTest {
         assertThat(cluster.node(1).requests()).hasSize(1);
     }
 
+    @Test
+    void aLoginThatAProxyRefuses_isNotTriedAgainForEachCall() {
+        cluster.node(1).refuse(100, 407, "HTTP407");
+        together().forEach(call -> assertRefused(call, "HTTP407"));
+        assertThat(cluster.node(1).requests()).hasSize(1);
+    }
+
     /** A low disk refuses a request for any operation that needs room. */
     @Test
     void anotherRefusal_halvesTheRequest() {

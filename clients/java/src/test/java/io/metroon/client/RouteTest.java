@@ -213,7 +213,7 @@ class RouteTest {
     }
 
     @Test
-    void aWrongPassword_isTriedOnceForEachRequest() throws IOException {
+    void aWrongPassword_isNotSentAgain_onceTheAuthenticatorHasRepeatedIt() throws IOException {
         CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
         answer(GET + "\r\n", asksFor(BASIC));
         accept();
@@ -223,6 +223,26 @@ class RouteTest {
         reply = send("http", HttpCall.get("/a", Map.of()));
         answer(GET + LOGIN + "\r\n", asksFor(BASIC));
         assertThat(reply.join().status()).isEqualTo(407);
+
+        reply = send("http", HttpCall.get("/a", Map.of()));
+        answer(GET + "\r\n", asksFor(BASIC));
+        assertThat(reply.join().status()).isEqualTo(407);
+        assertThat(questions).hasSize(2);
+    }
+
+    @Test
+    void theEndpointsBehindAProxy_shareItsLogin() throws IOException {
+        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
+        answer(GET + "\r\n", asksFor(BASIC));
+        accept();
+        answer(GET + LOGIN + "\r\n", OK);
+        reply.join();
+
+        reply = transport.send(URI.create("http://other.invalid:257"), HttpCall.get("/a", Map.of()), TIMEOUT);
+        accept();
+        answer(GET.replace("node", "other") + LOGIN + "\r\n", OK);
+
+        assertThat(reply.join().status()).isEqualTo(200);
     }
 
     @Test
@@ -339,6 +359,21 @@ class RouteTest {
         answer("\1\3bob\0", "\1\1");
 
         assertNothingSent(reply, "it refuses the login");
+    }
+
+    @Test
+    void aPasswordThatSocksHasRefused_isNotSentAtTheNextAttempt() throws IOException {
+        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.SOCKS);
+        answer(SOCKS_GREETING, "\5\2");
+        answer("\1\3ann\6secret", "\1\1");
+        assertNothingSent(reply, "it refuses the login");
+
+        reply = get("http", Proxy.Type.SOCKS);
+        answer(SOCKS_GREETING, "\5\2");
+
+        assertThat(proxy.getInputStream().read()).isEqualTo(-1);
+        assertNothingSent(reply, "it has just refused the login");
+        assertThat(questions).hasSize(1);
     }
 
     @Test
