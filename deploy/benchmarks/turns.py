@@ -2,21 +2,25 @@
 
 Systems that are compared run side by side, so that they can take turns while the machine's speed drifts. But none is still between its turns:
 MooseFS polls thousands of times a second, and Metroon compiles and merges after a job. The system that is timed would pay for that.
-With pauses, what a job leaves for later falls into the next turn of the same processes.
+So a turn pauses the others, and lets its own system finish what is left from the last turn or has come due in its pause.
 """
 import contextlib
 import os
 import signal
+import sys
 import threading
 import time
 from collections.abc import Iterable, Iterator
 from concurrent.futures import ThreadPoolExecutor
+from pathlib import Path
 
 # Paused processes run briefly between two pauses, or they would time each other out.
 PAUSE_SECONDS = 1
 BETWEEN_PAUSES_SECONDS = 0.01
-# For the timers that have expired during a system's last pause.
-RESUME_SECONDS = 0.2
+# A system rests if it takes less than this share of a processor for so long. MooseFS's polling takes about a fifth.
+RESTING_SHARE = 0.5
+RESTING_SECONDS = 0.2
+REST_WAIT_SECONDS = 10
 
 
 class Turns:
@@ -39,11 +43,27 @@ class Turns:
         with ThreadPoolExecutor(1) as thread:
             pausing = thread.submit(pause, others, over)
             try:
-                time.sleep(RESUME_SECONDS if self.pids else 0)
+                if self.pids:
+                    await_rest(self.pids.get(system, set()))
                 yield
             finally:
                 over.set()
                 pausing.result()
+
+
+def await_rest(pids: set[int]) -> None:
+    deadline = time.monotonic() + REST_WAIT_SECONDS
+    while time.monotonic() < deadline:
+        before = sum(map(processor_seconds, pids))
+        time.sleep(RESTING_SECONDS)
+        if sum(map(processor_seconds, pids)) - before < RESTING_SHARE * RESTING_SECONDS:
+            return
+    print(f"A turn begins although its system is still busy after {REST_WAIT_SECONDS} s.", file=sys.stderr, flush=True)
+
+
+def processor_seconds(pid: int) -> float:
+    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
+    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
 
 
 def pause(descriptors: list[int], over: threading.Event) -> None:
