@@ -32,7 +32,11 @@ final class ProxyLogin {
 
     private static final long PAUSE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    /** After a login that has worked: the proxy may only have failed to check it. */
+    private static final long SHORT_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
+
     private volatile @Nullable String value;
+    private volatile boolean worked;
     private volatile long pausedUntilNanos = System.nanoTime();
 
     /** For {@link #HEADER}; null until the proxy has asked, and during a pause. */
@@ -53,15 +57,21 @@ final class ProxyLogin {
         if (Objects.equals(value, refused) && !isPaused()) {
             String answer = ask(route, proxy, challenges);
             value = Objects.equals(answer, refused) ? null : answer;
-            if (value == null) {
+            if (value == null && refused != null) {
                 pause();
             }
         }
         return value != null;
     }
 
+    /** Notes that the proxy has let a request or a tunnel pass. */
+    void accepted() {
+        worked = true;
+    }
+
     void pause() {
-        pausedUntilNanos = System.nanoTime() + PAUSE_NANOS;
+        pausedUntilNanos = System.nanoTime() + (worked ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
+        worked = false;
     }
 
     boolean isPaused() {

@@ -134,6 +134,9 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
                     return run(awaited);
                 }
             }
+            if (proxyLogin != null && reader.status() != ProxyLogin.REQUIRED) {
+                connections.route.login().accepted();
+            }
             answer = reader.reply(reader.takeBody());
         } catch (IOException | RuntimeException | Error failure) {
             fail(failure);

@@ -99,6 +99,7 @@ record Route(URI endpoint, Proxy proxy, ProxyLogin login) {
             return false;
         }
         require(reply.status() / 100 == 2, "status " + reply.status());
+        login.accepted();
         return true;
     }
 
@@ -147,6 +148,7 @@ record Route(URI endpoint, Proxy proxy, ProxyLogin login) {
             login.pause();
         }
         require(accepted, "it refuses the login");
+        login.accepted();
     }
 
     private void require(boolean accepted, String otherwise) throws IOException {

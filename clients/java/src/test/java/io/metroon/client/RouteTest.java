@@ -231,6 +231,43 @@ class RouteTest {
     }
 
     @Test
+    void aLoginThatHasWorked_isTriedAgainSoonAfterOneRefusal() throws IOException, InterruptedException {
+        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
+        answer(GET + "\r\n", asksFor(BASIC));
+        accept();
+        answer(GET + LOGIN + "\r\n", OK);
+        reply.join();
+        reply = send("http", HttpCall.get("/a", Map.of()));
+        answer(GET + LOGIN + "\r\n", asksFor(BASIC));
+        assertThat(reply.join().status()).isEqualTo(407);
+        Thread.sleep(1_100);
+
+        reply = send("http", HttpCall.get("/a", Map.of()));
+        answer(GET + "\r\n", asksFor(BASIC));
+        accept();
+        answer(GET + LOGIN + "\r\n", OK);
+
+        assertThat(reply.join().status()).isEqualTo(200);
+    }
+
+    @Test
+    void anAuthenticatorThatIsSetAfterARefusal_isAskedAtOnce() throws IOException {
+        Authenticator late = Authenticator.getDefault();
+        Authenticator.setDefault(null);
+        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
+        answer(GET + "\r\n", asksFor(BASIC));
+        assertThat(reply.join().status()).isEqualTo(407);
+        Authenticator.setDefault(late);
+
+        reply = send("http", HttpCall.get("/a", Map.of()));
+        answer(GET + "\r\n", asksFor(BASIC));
+        accept();
+        answer(GET + LOGIN + "\r\n", OK);
+
+        assertThat(reply.join().status()).isEqualTo(200);
+    }
+
+    @Test
     void theEndpointsBehindAProxy_shareItsLogin() throws IOException {
         CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
         answer(GET + "\r\n", asksFor(BASIC));

@@ -67,17 +67,20 @@ class BenchmarkTurnsTest {
     void aTurn_waitsForItsSystemToRest_andSaysIfItDoesNot() throws Exception {
         String script = """
                 # On a busy machine, a loop gets only a part of a processor.
-                turns.RESTING_SHARE, turns.RESTING_SECONDS, turns.REST_WAIT_SECONDS = 0.001, 1, 2
+                turns.RESTING_SHARE, turns.RESTING_SECONDS, turns.REST_WAIT_SECONDS = 0.001, 1, 3
                 machine = turns.Turns()
-                for command in (["sleep", "60"], ["yes"]):
-                    process = subprocess.Popen(command, stdout=subprocess.DEVNULL)
-                    machine.add(command[0], [process.pid])
-                    with machine.of(command[0]):
-                        print(command[0], flush=True)
+                loop = "import time\\nwhile time.process_time() < 60: pass"
+                for name, command in (("idle", ["sleep", "60"]), ("busy", [sys.executable, "-c", loop])):
+                    process = subprocess.Popen(command)
+                    machine.add(name, [process.pid])
+                    began = time.monotonic()
+                    with machine.of(name):
+                        print(name, flush=True)
                     process.kill()
+                print(time.monotonic() - began >= 3)
                 """;
 
         assertThat(printedBy(script))
-                .containsExactly("sleep", "A turn begins although its system is still busy after 2 s.", "yes");
+                .containsExactly("idle", "A turn begins although its system is still busy after 3 s.", "busy", "True");
     }
 }
