@@ -677,8 +677,6 @@ def options() -> argparse.Namespace:
     chosen = parser.parse_args()
     if min(chosen.rounds, chosen.files, chosen.mebibytes) < 1 or chosen.warm_up < 0:
         parser.error("--rounds, --files and --mebibytes must be positive, and --warm-up not negative")
-    if not chosen.no_pauses and not hasattr(os, "pidfd_open"):
-        parser.error("this Python lacks os.pidfd_open: use another one, or --no-pauses")
     return chosen
 
 

@@ -1,6 +1,6 @@
 """Gives the processors to one system at a time.
 
-Systems that are compared run side by side, so that they can take turns while the machine's speed drifts. But none is still between its turns:
+Systems that are compared run side by side, so that they can take turns while the machine's speed drifts. But they also work between their turns:
 MooseFS polls thousands of times a second, and Metroon compiles and merges after a job. The system that is timed would pay for that.
 So a turn pauses the others, and lets its own system finish what is left from the last turn or has come due in its pause.
 """
@@ -21,6 +21,8 @@ BETWEEN_PAUSES_SECONDS = 0.01
 RESTING_SHARE = 0.5
 RESTING_SECONDS = 0.2
 REST_WAIT_SECONDS = 10
+# Of /proc/PID/stat, as proc(5) numbers them.
+USER_TIME_FIELD, SYSTEM_TIME_FIELD, START_FIELD = 14, 15, 22
 
 
 class Turns:
@@ -28,17 +30,17 @@ class Turns:
 
     def __init__(self) -> None:
         self.pids: dict[str, set[int]] = {}
-        # A signal through such a descriptor can't reach another process that has got the same id.
-        self.descriptors: dict[int, int] = {}
+        # Tells a process from a later one with its id. The Python of conda-forge has no pidfd_open.
+        self.starts: dict[int, int] = {}
 
     def add(self, system: str, pids: Iterable[int]) -> None:
         self.pids[system] = set(pids)
-        self.descriptors |= {pid: os.pidfd_open(pid) for pid in self.pids[system] - self.descriptors.keys()}
+        self.starts |= {pid: status(pid, START_FIELD) for pid in self.pids[system]}
 
     @contextlib.contextmanager
     def of(self, system: str) -> Iterator[None]:
         """Pauses the processes that this system doesn't need. For a name that was not added, these are all."""
-        others = [descriptor for pid, descriptor in self.descriptors.items() if pid not in self.pids.get(system, ())]
+        others = {pid: start for pid, start in self.starts.items() if pid not in self.pids.get(system, ())}
         over = threading.Event()
         with ThreadPoolExecutor(1) as thread:
             pausing = thread.submit(pause, others, over)
@@ -62,15 +64,20 @@ def await_rest(pids: set[int]) -> None:
 
 
 def processor_seconds(pid: int) -> float:
-    user, system = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[11:13]
-    return (int(user) + int(system)) / os.sysconf("SC_CLK_TCK")
+    return (status(pid, USER_TIME_FIELD) + status(pid, SYSTEM_TIME_FIELD)) / os.sysconf("SC_CLK_TCK")
 
 
-def pause(descriptors: list[int], over: threading.Event) -> None:
+def status(pid: int, field: int) -> int:
+    """The second field is the program's name, which may have spaces."""
+    return int(Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()[field - 3])
+
+
+def pause(starts: dict[int, int], over: threading.Event) -> None:
     while not over.is_set():
         for number, seconds in ((signal.SIGSTOP, PAUSE_SECONDS), (signal.SIGCONT, BETWEEN_PAUSES_SECONDS)):
-            for descriptor in descriptors:
+            for pid, start in starts.items():
                 # A process that has died fails its system's next job.
-                with contextlib.suppress(ProcessLookupError):
-                    signal.pidfd_send_signal(descriptor, number)
+                with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+                    if status(pid, START_FIELD) == start:
+                        os.kill(pid, number)
             over.wait(seconds)
