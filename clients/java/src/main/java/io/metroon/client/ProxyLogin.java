@@ -69,9 +69,12 @@ final class ProxyLogin {
         worked = true;
     }
 
-    void pause() {
-        pausedUntilNanos = System.nanoTime() + (worked ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
-        worked = false;
+    /** Connections that are refused at the same time count as one. */
+    synchronized void pause() {
+        if (!isPaused()) {
+            pausedUntilNanos = System.nanoTime() + (worked ? SHORT_PAUSE_NANOS : PAUSE_NANOS);
+            worked = false;
+        }
     }
 
     boolean isPaused() {

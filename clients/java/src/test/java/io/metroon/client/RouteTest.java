@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.certificates.Authority;
 import io.metroon.certificates.Authority.Issued;
@@ -133,6 +134,14 @@ class RouteTest {
         proxy.getOutputStream().write(answer.getBytes(ISO_8859_1));
     }
 
+    /** Asks a request without a login for one, and then lets it succeed. */
+    private void logIn(CompletableFuture<HttpReply> reply) throws IOException {
+        answer(GET + "\r\n", asksFor(BASIC));
+        accept();
+        answer(GET + LOGIN + "\r\n", OK);
+        assertThat(reply.join().status()).isEqualTo(200);
+    }
+
     @Test
     void anHttpProxy_getsAPlainRequestWithItsWholeUrl() throws IOException {
         CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
@@ -192,15 +201,11 @@ class RouteTest {
 
     @Test
     void aLogin_isKeptUntilItIsRefused() throws IOException {
-        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
-        answer(GET + "\r\n", asksFor(BASIC));
-        accept();
-        answer(GET + LOGIN + "\r\n", OK);
-        reply.join();
+        logIn(get("http", Proxy.Type.HTTP));
         password = "né";
 
         // A caller that waits begins the request itself.
-        reply = CompletableFuture.supplyAsync(
+        CompletableFuture<HttpReply> reply = CompletableFuture.supplyAsync(
                 () -> CallingThread.run(() -> send("http", HttpCall.get("/a", Map.of())))
                         .join(),
                 task -> new Thread(task).start());
@@ -232,22 +237,24 @@ class RouteTest {
 
     @Test
     void aLoginThatHasWorked_isTriedAgainSoonAfterOneRefusal() throws IOException, InterruptedException {
-        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
-        answer(GET + "\r\n", asksFor(BASIC));
-        accept();
-        answer(GET + LOGIN + "\r\n", OK);
-        reply.join();
-        reply = send("http", HttpCall.get("/a", Map.of()));
+        logIn(get("http", Proxy.Type.HTTP));
+        CompletableFuture<HttpReply> reply = send("http", HttpCall.get("/a", Map.of()));
         answer(GET + LOGIN + "\r\n", asksFor(BASIC));
         assertThat(reply.join().status()).isEqualTo(407);
-        Thread.sleep(1_100);
+        Thread.sleep(1_100); // longer than the short pause; a further delay does no harm
 
-        reply = send("http", HttpCall.get("/a", Map.of()));
-        answer(GET + "\r\n", asksFor(BASIC));
-        accept();
-        answer(GET + LOGIN + "\r\n", OK);
+        logIn(send("http", HttpCall.get("/a", Map.of())));
+    }
 
-        assertThat(reply.join().status()).isEqualTo(200);
+    @Test
+    void refusalsAtTheSameTime_doNotLengthenTheShortPause() {
+        ProxyLogin login = new ProxyLogin();
+        login.accepted();
+
+        login.pause();
+        login.pause();
+
+        await().atMost(Duration.ofSeconds(10)).until(() -> !login.isPaused());
     }
 
     @Test
@@ -259,23 +266,15 @@ class RouteTest {
         assertThat(reply.join().status()).isEqualTo(407);
         Authenticator.setDefault(late);
 
-        reply = send("http", HttpCall.get("/a", Map.of()));
-        answer(GET + "\r\n", asksFor(BASIC));
-        accept();
-        answer(GET + LOGIN + "\r\n", OK);
-
-        assertThat(reply.join().status()).isEqualTo(200);
+        logIn(send("http", HttpCall.get("/a", Map.of())));
     }
 
     @Test
     void theEndpointsBehindAProxy_shareItsLogin() throws IOException {
-        CompletableFuture<HttpReply> reply = get("http", Proxy.Type.HTTP);
-        answer(GET + "\r\n", asksFor(BASIC));
-        accept();
-        answer(GET + LOGIN + "\r\n", OK);
-        reply.join();
+        logIn(get("http", Proxy.Type.HTTP));
 
-        reply = transport.send(URI.create("http://other.invalid:257"), HttpCall.get("/a", Map.of()), TIMEOUT);
+        CompletableFuture<HttpReply> reply =
+                transport.send(URI.create("http://other.invalid:257"), HttpCall.get("/a", Map.of()), TIMEOUT);
         accept();
         answer(GET.replace("node", "other") + LOGIN + "\r\n", OK);
 
