@@ -4,7 +4,7 @@
 # Java 17 is for the older programs that load the libraries, and for the packages of earlier releases.
 packages=(shellcheck chromium python3 litmus rclone cadaver davfs2 fuse3 gvfs gvfs-backends libglib2.0-bin dbus dbus-bin
     gpg gpg-agent git rsync acl attr make gcc libc6-dev libc-l10n iproute2
-    curl openssl openjdk-17-jre-headless systemd prometheus nginx postgresql fio restic tzdata python3-pandas age python3-cryptography)
+    curl openssl openjdk-17-jre-headless systemd prometheus nginx squid postgresql fio restic tzdata python3-pandas age python3-cryptography)
 # The engines need cgroup v1. Debian's Docker would replace one from another source.
 if [ -d /sys/fs/cgroup/memory ]; then
     packages+=(containernetworking-plugins iptables conntrack dnsmasq-base mmdebstrap debian-archive-keyring jq)

@@ -1,6 +1,5 @@
 package io.metroon.client;
 
-import java.io.EOFException;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketTimeoutException;
@@ -57,25 +56,6 @@ final class Connection {
             awaitOrFail(needed, deadlineNanos, "the TLS handshake timed out");
         }
         tls = records;
-    }
-
-    /** For the talk with a proxy, before {@link #secure}. */
-    void writeAll(byte[] bytes, long deadlineNanos) throws IOException {
-        for (ByteBuffer rest = ByteBuffer.wrap(bytes); !write(rest); ) {
-            awaitOrFail(SelectionKey.OP_WRITE, deadlineNanos, "the proxy timed out");
-        }
-    }
-
-    /** For the talk with a proxy, before {@link #secure}. */
-    ByteBuffer readExactly(int count, long deadlineNanos) throws IOException {
-        ByteBuffer bytes = ByteBuffer.allocate(count);
-        while (channel.read(bytes) >= 0) {
-            if (!bytes.hasRemaining()) {
-                return bytes.flip();
-            }
-            awaitOrFail(SelectionKey.OP_READ, deadlineNanos, "the proxy timed out");
-        }
-        throw new EOFException("the proxy has closed the connection");
     }
 
     private void awaitOrFail(int operations, long deadlineNanos, String tooLate) throws IOException {

@@ -38,7 +38,7 @@ final class Connections {
     /** A connection to a name is used for so long. The next one looks the host up again, which may have moved while its old address still answers. */
     static final Duration LIFE = Duration.ofSeconds(30);
 
-    final Route route;
+    final URI endpoint;
 
     private final boolean leadsToName;
     private final int turnsMax;
@@ -74,9 +74,9 @@ final class Connections {
         void refuse(String reason);
     }
 
-    Connections(Route route, int turnsMax, Tls tls, Names names, ScheduledExecutorService timer) {
-        this.route = route;
-        leadsToName = !isAddress(route.firstHop().getHostString());
+    Connections(URI endpoint, int turnsMax, Tls tls, Names names, ScheduledExecutorService timer) {
+        this.endpoint = endpoint;
+        leadsToName = !isAddress(endpoint.getHost());
         this.turnsMax = turnsMax;
         this.tls = tls;
         this.names = names;
@@ -87,7 +87,11 @@ final class Connections {
         if (endpoint.getPort() >= 0) {
             return endpoint.getPort();
         }
-        return "https".equals(endpoint.getScheme()) ? 443 : 80;
+        return hasTls(endpoint) ? 443 : 80;
+    }
+
+    static boolean hasTls(URI endpoint) {
+        return "https".equals(endpoint.getScheme());
     }
 
     static boolean isAddress(String host) {
@@ -147,12 +151,11 @@ final class Connections {
     Connection open(Duration timeout) throws IOException {
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         IOException first = null;
-        InetSocketAddress hop = route.firstHop();
-        List<InetAddress> addresses = new ArrayList<>(names.resolve(hop.getHostString(), timeout));
+        List<InetAddress> addresses = new ArrayList<>(names.resolve(endpoint.getHost(), timeout));
         Collections.rotate(addresses, -1 - addresses.indexOf(silent));
         for (InetAddress address : addresses) {
             try {
-                return open(new InetSocketAddress(address, hop.getPort()), deadlineNanos, true);
+                return open(address, deadlineNanos);
             } catch (IOException failed) {
                 first = first == null ? failed : first;
                 if (failed instanceof SocketTimeoutException) {
@@ -163,24 +166,19 @@ final class Connections {
                 }
             }
         }
-        throw first == null ? new UnknownHostException(hop.getHostString()) : first;
+        throw first == null ? new UnknownHostException(endpoint.getHost()) : first;
     }
 
     /** Connects to one address of the host. */
     Connection open(InetAddress address, Duration timeout) throws IOException {
-        return open(
-                new InetSocketAddress(address, route.firstHop().getPort()),
-                System.nanoTime() + timeout.toNanos(),
-                true);
+        return open(address, System.nanoTime() + timeout.toNanos());
     }
 
     /**
      * Connects if that takes only a moment, so that a caller needs no second thread for it. Null if it takes a lookup, a handshake or more time.
      */
     @Nullable Connection openAtOnce() throws IOException {
-        if (route.hasTls()
-                || route.proxy().address() != null
-                || !isAddress(route.endpoint().getHost())) {
+        if (hasTls(endpoint) || leadsToName) {
             return null;
         }
         try {
@@ -190,18 +188,14 @@ final class Connections {
         }
     }
 
-    private Connection open(InetSocketAddress address, long deadlineNanos, boolean mayRenewLogin) throws IOException {
-        Connection connection = new Connection(address);
+    private Connection open(InetAddress address, long deadlineNanos) throws IOException {
+        Connection connection = new Connection(new InetSocketAddress(address, port(endpoint)));
         try {
             add(connection);
             long now = System.nanoTime();
             connection.connect(now + Math.min(deadlineNanos - now, TimeUnit.MILLISECONDS.toNanos(CONNECT_MILLIS_MAX)));
-            if (!route.tunnel(connection, deadlineNanos, mayRenewLogin)) {
-                discard(connection);
-                return open(address, deadlineNanos, false);
-            }
-            if (route.hasTls()) {
-                connection.secure(tls.engine(route.endpoint().getHost(), port(route.endpoint())), deadlineNanos);
+            if (hasTls(endpoint)) {
+                connection.secure(tls.engine(endpoint.getHost(), port(endpoint)), deadlineNanos);
             }
             return connection;
         } catch (IOException | RuntimeException failed) {

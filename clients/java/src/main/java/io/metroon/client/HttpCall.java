@@ -41,6 +41,7 @@ record HttpCall(
     }
 
     static final byte[] NO_BODY = {};
+    static final HttpCall READY = get("/health/ready", Map.of());
     static final String BATCH = "/v1/batch";
     static final String MIN_SIZE = "&minSize=";
 
@@ -78,10 +79,9 @@ record HttpCall(
      *
      * @throws ProtocolException if a header has a control character
      */
-    ByteBuffer encode(Route route, ByteBuffer unsent) throws ProtocolException {
-        URI endpoint = route.endpoint();
+    ByteBuffer encode(URI endpoint, ByteBuffer unsent) throws ProtocolException {
         StringBuilder text = new StringBuilder(384).append(method).append(' ');
-        text.append(route.targetPrefix()).append(checked("the path", target));
+        text.append(checked("the path", target));
         text.append(" HTTP/1.1\r\nhost: ").append(endpoint.getHost());
         if (endpoint.getPort() >= 0) {
             text.append(':').append(endpoint.getPort());
@@ -104,7 +104,7 @@ record HttpCall(
                         .flip();
     }
 
-    private static String checked(String name, String value) throws ProtocolException {
+    static String checked(String name, String value) throws ProtocolException {
         if (value.indexOf('\r') >= 0 || value.indexOf('\n') >= 0 || value.indexOf(0) >= 0) {
             throw new ProtocolException(name + " has a control character");
         }

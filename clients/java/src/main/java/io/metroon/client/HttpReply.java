@@ -34,6 +34,8 @@ record HttpReply(
     private static final byte[] WRONG_TOKEN =
             "{\"code\":\"EAUTH\",\"detail\":\"a wrong, expired or revoked token\"}".getBytes(StandardCharsets.UTF_8);
 
+    static final int PROXY_LOGIN_REQUIRED = 407;
+
     private static final int MISDIRECTED = 421;
     private static final byte[] NO_NODE =
             "{\"code\":\"HTTP404\",\"detail\":\"HTTP status 404, not from a node: check the endpoint and its proxy\"}"

@@ -545,9 +545,9 @@ public final class MetroonClient implements AutoCloseable {
 
         /**
          * Optimizes for programs that send a few requests and exit: starting the client takes a tenth of the processor
-         * time. Each download occupies a thread, and the JDK looks up the names of hosts. Requests other than large
-         * uploads and watches go through the JVM's proxy, if it has one. Its {@link java.net.Authenticator} gives the
-         * password for SOCKS 5, or for Basic at an HTTP proxy. Off by default.
+         * time. Each download occupies a thread, and the JDK looks up the names of hosts. Requests go through the JVM's proxy, if
+         * it has one, except for large uploads, watches and the methods {@code PATCH} and {@code COPY}. Its
+         * {@link java.net.Authenticator} gives the proxy's password. Off by default.
          */
         public Builder quickStart(boolean enabled) {
             quickStart = enabled;

@@ -37,7 +37,6 @@ final class ReplyReader {
     private String etag = "";
     private long retryAfterMillis = -1;
     private @Nullable String challenge;
-    private String proxyChallenges = "";
     private boolean replayed;
     private boolean protobuf;
     private boolean chunked;
@@ -91,11 +90,6 @@ final class ReplyReader {
     /** Whether the connection can carry another request after this response. */
     boolean keepsConnection() {
         return !closes;
-    }
-
-    /** All fields {@code Proxy-Authenticate}, each behind a comma. */
-    String proxyChallenges() {
-        return proxyChallenges;
     }
 
     int bodyBytes() {
@@ -211,7 +205,6 @@ final class ReplyReader {
             case "etag" -> etag = value;
             case "retry-after" -> retryAfterMillis = Math.max(-1, TimeUnit.SECONDS.toMillis(number(value, 10)));
             case "www-authenticate" -> challenge = value;
-            case "proxy-authenticate" -> proxyChallenges += "," + value;
             case "idempotency-replayed" -> replayed = value.equals("true");
             default -> {}
         }

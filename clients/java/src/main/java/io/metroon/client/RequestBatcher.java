@@ -307,7 +307,10 @@ final class RequestBatcher {
         if (whole != null && due.size() == 1 && (whole.status() == 400 || whole.status() == 413)) {
             return sendAlone(due.get(0)); // its own route words the refusal without a place in a batch
         }
-        if (whole != null && due.size() > 1 && !whole.is(ErrorCode.EAUTH) && whole.status() != ProxyLogin.REQUIRED) {
+        if (whole != null
+                && due.size() > 1
+                && !whole.is(ErrorCode.EAUTH)
+                && whole.status() != HttpReply.PROXY_LOGIN_REQUIRED) {
             sendAgain(due.subList(0, due.size() / 2));
             sendAgain(due.subList(due.size() / 2, due.size()));
         } else {

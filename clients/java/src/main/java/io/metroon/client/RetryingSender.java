@@ -325,7 +325,7 @@ final class RetryingSender {
             if (reply.status() < 300) {
                 return false;
             }
-            if (reply.isOfProxy() || reply.status() == ProxyLogin.REQUIRED) {
+            if (reply.isOfProxy() || reply.status() == HttpReply.PROXY_LOGIN_REQUIRED) {
                 return true;
             }
             if (!call.marksReplayedRefusals()) {

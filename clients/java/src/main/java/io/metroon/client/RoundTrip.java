@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     /** Each piece of a download changes threads twice, so it is all that has arrived, up to this size. */
-    private static final int DOWNLOAD_PIECE_BYTES = 1 << 20;
+    static final int DOWNLOAD_PIECE_BYTES = 1 << 20;
 
     final CompletableFuture<HttpReply> reply = new CompletableFuture<>();
 
@@ -27,12 +27,8 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
     private final Consumer<CallingThread.Work> threads;
     private final ByteBuffer body;
     private final Duration timeout;
-    private ReplyReader reader;
+    private final ReplyReader reader;
     private @Nullable ByteBuffer head;
-    /** The login for the proxy that is in {@link #head}. */
-    private @Nullable String proxyLogin;
-
-    private boolean mayRenewLogin = true;
     /** Null if any address of the host will do. */
     private @Nullable InetAddress address;
 
@@ -100,7 +96,7 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
 
     @Override
     public void refuse(String reason) {
-        reply.completeExceptionally(new TransportFailure(false, connections.route.endpoint() + ": " + reason));
+        reply.completeExceptionally(new TransportFailure(false, connections.endpoint + ": " + reason));
     }
 
     @Override
@@ -126,17 +122,6 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
             if (used == null || !exchange(used, awaited)) {
                 return false;
             }
-            if (reader.status() == ProxyLogin.REQUIRED && mayRenewLogin && connections.route.isForwarded()) {
-                if (!mayBlock) {
-                    return false; // an authenticator may wait for a person
-                }
-                if (rewindWithLogin(used)) {
-                    return run(awaited);
-                }
-            }
-            if (proxyLogin != null && reader.status() != ProxyLogin.REQUIRED) {
-                connections.route.login().accepted();
-            }
             answer = reader.reply(reader.takeBody());
         } catch (IOException | RuntimeException | Error failure) {
             fail(failure);
@@ -151,30 +136,10 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
         return true;
     }
 
-    /** After a 407, with which the proxy has passed nothing on. Returns whether the request can begin again, with another login. */
-    private boolean rewindWithLogin(Connection used) throws IOException {
-        sent = false;
-        mayRenewLogin = false;
-        Route route = connections.route;
-        if (!route.login().renew(route, used.address, proxyLogin, reader.proxyChallenges())) {
-            return false;
-        }
-        connections.discard(used);
-        connection = null;
-        head = null;
-        body.rewind();
-        written = false;
-        unwritable = false;
-        reader = new ReplyReader(call.method().equals("HEAD"));
-        return true;
-    }
-
     /** Null if a new connection takes time, and this may be a thread that must heed interrupts. */
     private @Nullable Connection connect() throws IOException {
         if (head == null) {
-            Route route = connections.route;
-            proxyLogin = route.isForwarded() ? route.login().value() : null;
-            head = (proxyLogin == null ? call : call.withHeader(ProxyLogin.HEADER, proxyLogin)).encode(route, body);
+            head = call.encode(connections.endpoint, body);
         }
         Connection idle = connections.reuse(System.nanoTime());
         if (idle != null && address != null && !idle.address.getAddress().equals(address)) {
@@ -290,8 +255,6 @@ final class RoundTrip implements CallingThread.Work, Connections.Waiter {
             cause = Pending.cause(untaken);
         }
         reply.completeExceptionally(
-                cause instanceof UncheckedIOException
-                        ? cause
-                        : TransportFailure.of(sent, connections.route.endpoint(), cause));
+                cause instanceof UncheckedIOException ? cause : TransportFailure.of(sent, connections.endpoint, cause));
     }
 }

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.SequenceInputStream;
 import java.net.InetAddress;
-import java.net.ProxySelector;
 import java.net.URI;
 import java.time.Duration;
 import java.util.List;
@@ -38,8 +37,6 @@ final class SocketTransport implements Transport {
     /** With a quick start, shorter content is sent as one request. */
     private static final int SHORT_UPLOAD_BYTES = 64 << 10;
 
-    private static final HttpCall READY = HttpCall.get("/health/ready", Map.of());
-
     /** A burst leaves hundreds of them, each with its stack, so idle ones end soon. */
     private final ExecutorService threads;
 
@@ -57,7 +54,7 @@ final class SocketTransport implements Transport {
     private final boolean quickStart;
     private final int connectionsMax;
     private final Tls tls;
-    private final Map<String, ProxyLogin> proxyLogins = new ConcurrentHashMap<>();
+    private final JvmProxy proxy;
     private final Supplier<VertxStreams> makeStreams;
     private @Nullable VertxStreams streams;
     private volatile boolean closed;
@@ -79,6 +76,7 @@ final class SocketTransport implements Transport {
         timer = new ScheduledThreadPoolExecutor(1, factory);
         timer.setRemoveOnCancelPolicy(true);
         timer.setKeepAliveTime(TIMER_IDLE_SECONDS, TimeUnit.SECONDS);
+        proxy = new JvmProxy(tls, task -> serve(new Task(task)), timer);
         streams = quickStart ? null : makeStreams.get();
         boolean unused = timer.prestartCoreThread();
     }
@@ -97,18 +95,23 @@ final class SocketTransport implements Transport {
     }
 
     private RoundTrip trip(Map<URI, Connections> pools, URI endpoint, HttpCall call, Duration timeout) {
+        return new RoundTrip(connections(pools, endpoint), call, timeout, this::serve);
+    }
+
+    private Connections connections(Map<URI, Connections> pools, URI endpoint) {
         Connections connections = pools.get(endpoint);
         if (connections == null) {
-            Route route = quickStart
-                    ? Route.selected(endpoint, ProxySelector.getDefault(), proxyLogins)
-                    : Route.direct(endpoint);
             connections = pools.computeIfAbsent(
-                    endpoint, first -> new Connections(route, connectionsMax, tls, this::resolve, timer));
+                    endpoint, first -> new Connections(endpoint, connectionsMax, tls, this::resolve, timer));
             if (closed) {
                 connections.close();
             }
         }
-        return new RoundTrip(connections, call, timeout, this::serve);
+        return connections;
+    }
+
+    private boolean isProxied(URI endpoint, HttpCall call) {
+        return quickStart && JvmProxy.takes(endpoint, call);
     }
 
     private List<InetAddress> resolve(String host, Duration timeout) throws IOException {
@@ -131,13 +134,18 @@ final class SocketTransport implements Transport {
 
     @Override
     public CompletableFuture<HttpReply> send(URI endpoint, HttpCall call, Duration timeout) {
-        return trip(forRequests, endpoint, call, timeout).start();
+        return isProxied(endpoint, call)
+                ? proxy.send(connections(forRequests, endpoint), call, timeout, null)
+                : trip(forRequests, endpoint, call, timeout).start();
     }
 
     /** A node that waits for a slow bucket is silent, and sending the bytes again would make it slower. One that hangs fails the check. */
     @Override
     public CompletableFuture<HttpReply> sendPatiently(
             URI endpoint, HttpCall call, Duration timeout, Duration patience) {
+        if (isProxied(endpoint, call)) {
+            return send(endpoint, call, timeout); // the check could reach another node behind the same name
+        }
         RoundTrip trip = trip(forRequests, endpoint, call, timeout);
         if (patience.compareTo(timeout) > 0) {
             long lastNanos = System.nanoTime() + patience.minus(timeout).toNanos();
@@ -148,7 +156,10 @@ final class SocketTransport implements Transport {
 
     private void extendIfReady(RoundTrip silent, URI endpoint, Duration timeout, long lastNanos) {
         Pending.whenDone(
-                trip(forChecks, endpoint, READY, timeout).toAddressOf(silent).start(), (ready, failure) -> {
+                trip(forChecks, endpoint, HttpCall.READY, timeout)
+                        .toAddressOf(silent)
+                        .start(),
+                (ready, failure) -> {
                     if (ready != null && ready.status() == 200 && System.nanoTime() - lastNanos < 0) {
                         silent.extend();
                     }
@@ -157,6 +168,9 @@ final class SocketTransport implements Transport {
 
     @Override
     public CompletableFuture<HttpReply> download(URI endpoint, HttpCall call, Duration idle, ByteSink sink) {
+        if (isProxied(endpoint, call)) {
+            return proxy.send(connections(forRequests, endpoint), call, idle, sink);
+        }
         return quickStart
                 ? trip(forRequests, endpoint, call, idle).into(sink).start()
                 : streams().download(endpoint, call, idle, sink);
@@ -245,6 +259,7 @@ final class SocketTransport implements Transport {
     @Override
     public void close() {
         closed = true;
+        proxy.close();
         threads.shutdown();
         timer.allowCoreThreadTimeOut(true);
         forRequests.values().forEach(Connections::close);

@@ -18,6 +18,7 @@ import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509KeyManager;
@@ -41,14 +42,15 @@ final class Tls {
     private final @Nullable Path key;
     private @Nullable Loaded loaded;
 
-    /** The content of the files, absent for those that are not given, and the context made of it. */
+    /** The content of the files, absent for those that are not given, and what is made of it. The JDK reuses a connection only with the same {@code sockets}. */
     @SuppressWarnings("ArrayRecordComponent") // never compared
     record Loaded(
             String version,
             byte @Nullable [] authorities,
             byte @Nullable [] certificate,
             byte @Nullable [] key,
-            SSLContext context) {}
+            SSLContext context,
+            SSLSocketFactory sockets) {}
 
     private Tls(@Nullable Path authorities, @Nullable Path certificate, @Nullable Path key) {
         this.authorities = authorities;
@@ -125,7 +127,7 @@ final class Tls {
                 throw new IOException(key + " is not the key of " + certificate);
             }
             own.init(keys, trusted == null ? null : trustManagers(trusted), null);
-            return new Loaded(version, trusted, shown, secret, own);
+            return new Loaded(version, trusted, shown, secret, own, own.getSocketFactory());
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
         }

@@ -35,8 +35,7 @@ class ConnectionsTest {
                 ServerSocket second = new ServerSocket(frozen.getLocalPort(), 16, addresses.get(1));
                 ServerSocket third = new ServerSocket(frozen.getLocalPort(), 16, addresses.get(2))) {
             URI endpoint = URI.create(scheme + "://nodes.invalid:" + frozen.getLocalPort());
-            Connections connections =
-                    new Connections(Route.direct(endpoint), 1, Tls.USUAL, (host, timeout) -> addresses, timer);
+            Connections connections = new Connections(endpoint, 1, Tls.USUAL, (host, timeout) -> addresses, timer);
 
             for (ServerSocket next : List.of(frozen, second, third)) {
                 RoundTrip trip = new RoundTrip(
@@ -58,11 +57,11 @@ class ConnectionsTest {
         List<InetAddress> addresses = List.of(InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.3"));
         try (ServerSocket healthy = new ServerSocket(0, 16, addresses.get(0));
                 ServerSocket frozen = new ServerSocket(healthy.getLocalPort(), 16, addresses.get(1))) {
-            Route route = Route.direct(URI.create("http://nodes.invalid:" + healthy.getLocalPort()));
-            RoundTrip request = impatientTrip(route, addresses.subList(1, 2));
+            URI endpoint = URI.create("http://nodes.invalid:" + healthy.getLocalPort());
+            RoundTrip request = impatientTrip(endpoint, addresses.subList(1, 2));
             assertThat(request.start()).failsWithin(Duration.ofMinutes(1));
 
-            assertThat(impatientTrip(route, addresses).toAddressOf(request).start())
+            assertThat(impatientTrip(endpoint, addresses).toAddressOf(request).start())
                     .failsWithin(Duration.ofMinutes(1));
 
             frozen.setSoTimeout(10_000);
@@ -73,8 +72,8 @@ class ConnectionsTest {
         }
     }
 
-    private RoundTrip impatientTrip(Route route, List<InetAddress> addresses) {
-        Connections connections = new Connections(route, 1, Tls.USUAL, (host, timeout) -> addresses, timer);
+    private RoundTrip impatientTrip(URI endpoint, List<InetAddress> addresses) {
+        Connections connections = new Connections(endpoint, 1, Tls.USUAL, (host, timeout) -> addresses, timer);
         return new RoundTrip(connections, HttpCall.get("/", Map.of()), Duration.ofMillis(200), CallingThread::serve);
     }
 
@@ -84,7 +83,7 @@ class ConnectionsTest {
         try (ServerSocket server = new ServerSocket(0, 1, loopback)) {
             URI endpoint = URI.create("http://localhost:" + server.getLocalPort());
             Connections connections =
-                    new Connections(Route.direct(endpoint), 1, Tls.USUAL, (host, timeout) -> List.of(loopback), timer);
+                    new Connections(endpoint, 1, Tls.USUAL, (host, timeout) -> List.of(loopback), timer);
             Connection connection = connections.open(Duration.ofMinutes(1));
             long end = connection.openedNanos + Connections.LIFE.toNanos();
 
