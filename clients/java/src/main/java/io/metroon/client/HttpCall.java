@@ -41,7 +41,7 @@ record HttpCall(
     }
 
     static final byte[] NO_BODY = {};
-    static final HttpCall READY = get("/health/ready", Map.of());
+    static final HttpCall LIVE = get("/health/live", Map.of());
     static final String BATCH = "/v1/batch";
     static final String MIN_SIZE = "&minSize=";
 

@@ -4,15 +4,19 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.EOFException;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
+import java.net.HttpRetryException;
 import java.net.HttpURLConnection;
+import java.net.ProtocolException;
 import java.net.Proxy;
 import java.net.ProxySelector;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.security.cert.CertificateException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
@@ -137,6 +141,9 @@ final class JvmProxy {
             try {
                 inFlight.add(this);
                 HttpReply answer = withLogin();
+                if (answer.status() == HttpReply.PROXY_LOGIN_REQUIRED) {
+                    ProxyPasswords.forgetLogins();
+                }
                 ending = () -> reply.complete(answer);
             } catch (IOException | RuntimeException | Error failure) {
                 Throwable cause = Pending.cause(failure);
@@ -159,13 +166,30 @@ final class JvmProxy {
                     return answer;
                 }
             }
-            HttpReply first;
+            if (!logIn()) {
+                return refusedByProxy();
+            }
+            HttpReply answer = exchange(call, sink);
+            if (answer.status() == HttpReply.PROXY_LOGIN_REQUIRED) {
+                // NTLM logs in a connection, which another request may have taken.
+                sent = false;
+                throw new IOException("the proxy asks for a login again");
+            }
+            return answer;
+        }
+
+        /** Returns whether the proxy accepts it. */
+        private boolean logIn() throws IOException {
             try {
-                first = exchange(HttpCall.READY, null);
+                HttpReply answer = exchange(HttpCall.LIVE, null);
+                if (answer.unknown()) {
+                    // The same answer to a change would leave its outcome unknown.
+                    throw new IOException("the proxy answers " + answer.status());
+                }
+                return answer.status() != HttpReply.PROXY_LOGIN_REQUIRED;
             } finally {
                 sent = false;
             }
-            return first.status() == HttpReply.PROXY_LOGIN_REQUIRED ? first : exchange(call, sink);
         }
 
         private HttpReply exchange(HttpCall request, Transport.@Nullable ByteSink taker) throws IOException {
@@ -176,12 +200,15 @@ final class JvmProxy {
             }
             try {
                 connection.connect();
+                if (Connections.hasTls(endpoint)) {
+                    ProxyPasswords.answerNoMore(); // any further question is the node's
+                }
                 sent = true;
                 if (connection.getDoOutput()) {
                     write(connection, request.body());
                 }
                 HttpReply answer = read(connection, taker);
-                if (answer.status() == HttpReply.PROXY_LOGIN_REQUIRED) {
+                if (answer.status() == HttpReply.PROXY_LOGIN_REQUIRED || answer.unknown()) {
                     passed.remove(endpoint);
                 } else {
                     passed.add(endpoint);
@@ -196,7 +223,7 @@ final class JvmProxy {
                 }
                 throw failed;
             } finally {
-                ProxyPasswords.ONCE_EACH.endRequest();
+                ProxyPasswords.endRequest();
             }
         }
 
@@ -205,8 +232,13 @@ final class JvmProxy {
                     endpoint.resolve(request.target()).toURL().openConnection();
             if (connection instanceof HttpsURLConnection secure) {
                 secure.setSSLSocketFactory(tls.current().sockets());
+                // It is asked if the name is wrong. Any library can replace the default by one that accepts all.
+                secure.setHostnameVerifier((host, session) -> {
+                    String reason = "the certificate is not for " + host;
+                    throw new IllegalStateException(reason, new CertificateException(reason));
+                });
             }
-            connection.setAuthenticator(ProxyPasswords.ONCE_EACH);
+            connection.setAuthenticator(ProxyPasswords.current());
             connection.setRequestMethod(request.method());
             connection.setInstanceFollowRedirects(false);
             connection.setUseCaches(false); // nor those of the proxy
@@ -215,8 +247,8 @@ final class JvmProxy {
             if (!request.method().equals("GET")) {
                 connection.setDoOutput(true);
                 connection.setFixedLengthStreamingMode(request.body().length);
-                // The JDK's default is the type of a form, which nodes refuse.
-                connection.setRequestProperty("Content-Type", "application/octet-stream");
+                // The JDK's default is the type of a form, which nodes refuse. A call with a body has its own.
+                connection.setRequestProperty("Content-Type", "application/json");
             }
             for (Map.Entry<String, String> header : request.headers().entrySet()) {
                 connection.setRequestProperty(header.getKey(), HttpCall.checked(header.getKey(), header.getValue()));
@@ -234,6 +266,7 @@ final class JvmProxy {
                             TimeUnit.NANOSECONDS);
                     try {
                         out.write(body, at, Math.min(WRITE_PIECE_BYTES, body.length - at));
+                        out.flush();
                     } finally {
                         stalled.cancel(false);
                     }
@@ -242,7 +275,7 @@ final class JvmProxy {
         }
 
         private HttpReply read(HttpURLConnection connection, Transport.@Nullable ByteSink taker) throws IOException {
-            int status = connection.getResponseCode();
+            int status = status(connection);
             if (status == HttpReply.PROXY_LOGIN_REQUIRED) {
                 connection.disconnect();
                 return refusedByProxy();
@@ -278,6 +311,20 @@ final class JvmProxy {
             }
             return bytes;
         }
+    }
+
+    /** The JDK's own method hides a failure behind the status of an earlier attempt, such as the 407 before a login. */
+    private static int status(HttpURLConnection connection) throws IOException {
+        try {
+            InputStream unused = connection.getInputStream();
+        } catch (FileNotFoundException | HttpRetryException | ProtocolException refused) {
+            // These stand for a status: 404, a demand for a login, and too many of them.
+        } catch (IOException failed) {
+            if (!String.valueOf(failed.getMessage()).startsWith("Server returned HTTP response code")) {
+                throw failed;
+            }
+        }
+        return connection.getResponseCode();
     }
 
     private static ReplyReader head(HttpURLConnection connection, int status) throws IOException {

@@ -546,7 +546,7 @@ public final class MetroonClient implements AutoCloseable {
         /**
          * Optimizes for programs that send a few requests and exit: starting the client takes a tenth of the processor
          * time. Each download occupies a thread, and the JDK looks up the names of hosts. Requests go through the JVM's proxy, if
-         * it has one, except for large uploads, watches and the methods {@code PATCH} and {@code COPY}. Its
+         * it has one, except for large uploads, watches, the methods {@code PATCH} and {@code COPY}, and a client with a certificate. Its
          * {@link java.net.Authenticator} gives the proxy's password. Off by default.
          */
         public Builder quickStart(boolean enabled) {

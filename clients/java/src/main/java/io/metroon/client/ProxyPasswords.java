@@ -12,17 +12,40 @@ import org.jspecify.annotations.Nullable;
  * would try a wrong password twenty times, which can lock an account. The questions of a node get no answer, since it might be the proxy's password.
  */
 final class ProxyPasswords extends Authenticator {
-    /** The JDK keeps logins and connections apart for each instance. */
-    static final ProxyPasswords ONCE_EACH = new ProxyPasswords();
+    private static final ThreadLocal<Request> REQUEST = ThreadLocal.withInitial(Request::new);
 
-    @SuppressWarnings("ThreadLocalUsage") // there is one instance
-    private final ThreadLocal<Set<List<String>>> given = ThreadLocal.withInitial(HashSet::new);
+    /** The JDK keeps logins and connections apart for each instance. */
+    private static volatile ProxyPasswords current = new ProxyPasswords();
+
+    /** The request that a thread sends. */
+    private static final class Request {
+        final Set<List<String>> answers = new HashSet<>();
+        boolean mayAnswer = true;
+    }
 
     private ProxyPasswords() {}
 
+    static Authenticator current() {
+        return current;
+    }
+
+    /** After a refusal. The JDK would keep a login of NTLM for ever, also when its password has changed. */
+    static void forgetLogins() {
+        current = new ProxyPasswords();
+    }
+
+    /** Until this thread's request ends. */
+    static void answerNoMore() {
+        REQUEST.get().mayAnswer = false;
+    }
+
+    static void endRequest() {
+        REQUEST.remove();
+    }
+
     @Override
     protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-        if (getRequestorType() != RequestorType.PROXY) {
+        if (getRequestorType() != RequestorType.PROXY || !REQUEST.get().mayAnswer) {
             return null;
         }
         PasswordAuthentication login = requestPasswordAuthentication(
@@ -38,11 +61,6 @@ final class ProxyPasswords extends Authenticator {
             return null;
         }
         List<String> answer = List.of(getRequestingScheme(), login.getUserName(), new String(login.getPassword()));
-        return given.get().add(answer) ? login : null;
-    }
-
-    /** Call it in the thread of the request. */
-    void endRequest() {
-        given.remove();
+        return REQUEST.get().answers.add(answer) ? login : null;
     }
 }

@@ -37,6 +37,8 @@ final class SocketTransport implements Transport {
     /** With a quick start, shorter content is sent as one request. */
     private static final int SHORT_UPLOAD_BYTES = 64 << 10;
 
+    private static final HttpCall READY = HttpCall.get("/health/ready", Map.of());
+
     /** A burst leaves hundreds of them, each with its stack, so idle ones end soon. */
     private final ExecutorService threads;
 
@@ -111,7 +113,7 @@ final class SocketTransport implements Transport {
     }
 
     private boolean isProxied(URI endpoint, HttpCall call) {
-        return quickStart && JvmProxy.takes(endpoint, call);
+        return quickStart && !tls.showsCertificate() && JvmProxy.takes(endpoint, call);
     }
 
     private List<InetAddress> resolve(String host, Duration timeout) throws IOException {
@@ -156,10 +158,7 @@ final class SocketTransport implements Transport {
 
     private void extendIfReady(RoundTrip silent, URI endpoint, Duration timeout, long lastNanos) {
         Pending.whenDone(
-                trip(forChecks, endpoint, HttpCall.READY, timeout)
-                        .toAddressOf(silent)
-                        .start(),
-                (ready, failure) -> {
+                trip(forChecks, endpoint, READY, timeout).toAddressOf(silent).start(), (ready, failure) -> {
                     if (ready != null && ready.status() == 200 && System.nanoTime() - lastNanos < 0) {
                         silent.extend();
                     }

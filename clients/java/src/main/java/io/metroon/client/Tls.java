@@ -66,6 +66,10 @@ final class Tls {
         return new Tls(authorities, readable(ownCertificate), readable(ownKey));
     }
 
+    boolean showsCertificate() {
+        return certificate != null;
+    }
+
     private static Path readable(Path file) {
         if (!Files.isReadable(file)) {
             throw new IllegalArgumentException(file + " can't be read");

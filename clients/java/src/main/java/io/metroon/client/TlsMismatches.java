@@ -49,14 +49,12 @@ final class TlsMismatches {
     /** A server with TLS closes a plain connection without a word, as one does that dies. So after some such failures a handshake decides. */
     private void probe(URI plain) {
         URI secure = URI.create("https://" + plain.getHost() + ':' + (plain.getPort() < 0 ? 80 : plain.getPort()));
-        Pending.whenDone(
-                transport.send(secure, HttpCall.get("/health/live", Map.of()), PROBE_TIMEOUT), (reply, failure) -> {
-                    if (failure == null
-                            || (Pending.cause(failure) instanceof TransportFailure known
-                                    && known.tls() == TransportFailure.Handshake.REJECTED)) {
-                        reasons.put(
-                                plain, plain + ": it speaks only TLS. Use https://, or give a plugin the setting ca");
-                    }
-                });
+        Pending.whenDone(transport.send(secure, HttpCall.LIVE, PROBE_TIMEOUT), (reply, failure) -> {
+            if (failure == null
+                    || (Pending.cause(failure) instanceof TransportFailure known
+                            && known.tls() == TransportFailure.Handshake.REJECTED)) {
+                reasons.put(plain, plain + ": it speaks only TLS. Use https://, or give a plugin the setting ca");
+            }
+        });
     }
 }

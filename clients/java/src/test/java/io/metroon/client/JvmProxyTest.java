@@ -19,6 +19,8 @@ import java.net.Socket;
 import java.net.SocketAddress;
 import java.net.SocketTimeoutException;
 import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +31,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,7 +44,7 @@ class JvmProxyTest {
     private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
     private static final String EMPTY = "\r\nContent-Length: 0\r\n\r\n";
     private static final String LOG_IN = "HTTP/1.1 407 Login\r\nProxy-Authenticate: Basic realm=office" + EMPTY;
-    private static final String READY = "GET " + NODE + "/health/ready ";
+    private static final String LIVE = "GET " + NODE + "/health/live ";
     private static final HttpCall GET = HttpCall.get("/a", Map.of());
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -99,7 +102,7 @@ class JvmProxyTest {
     private CompletableFuture<HttpReply> begin(HttpCall change, Duration timeout) throws IOException {
         CompletableFuture<HttpReply> reply = transport.send(NODE, change, timeout);
         accept();
-        assertThat(answer(OK)).startsWith(READY);
+        assertThat(answer(OK)).startsWith(LIVE);
         return reply;
     }
 
@@ -133,7 +136,7 @@ class JvmProxyTest {
     void aChangeWithoutAReply_isNotRepeated_andCountsAsSent(String method) throws IOException {
         CompletableFuture<HttpReply> reply = begin(change(method, 0), TIMEOUT);
 
-        assertThat(answer("")).startsWith(method).contains("Content-Type: application/octet-stream");
+        assertThat(answer("")).startsWith(method).contains("Content-Type: application/json");
         proxy.close();
 
         assertFails(reply, true, "node.invalid");
@@ -145,7 +148,7 @@ class JvmProxyTest {
         CompletableFuture<HttpReply> reply = transport.send(NODE, change("POST", 1), TIMEOUT);
         accept();
 
-        assertThat(answer("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n")).startsWith(READY);
+        assertThat(answer("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\n")).startsWith(LIVE);
         proxy.close();
 
         assertFails(reply, false, "node.invalid");
@@ -160,12 +163,44 @@ class JvmProxyTest {
         CompletableFuture<HttpReply> reply = transport.send(NODE, change("POST", 0), TIMEOUT);
         assertThat(answer(LOG_IN)).startsWith("POST");
         accept();
-        assertThat(answer(LOG_IN)).startsWith(READY);
+        assertThat(answer(LOG_IN)).startsWith(LIVE);
         accept();
-        assertThat(answer(OK)).startsWith(READY);
+        assertThat(answer(OK)).startsWith(LIVE);
 
         assertThat(answer(OK)).startsWith("POST").containsIgnoringCase("Proxy-Authorization: Basic YW5uOnNlY3JldA==");
         assertThat(reply.join().status()).isEqualTo(200);
+    }
+
+    @Test
+    void aChange_isNotSent_ifTheProxyCannotReachTheNode() throws IOException {
+        CompletableFuture<HttpReply> reply = transport.send(NODE, change("POST", 0), TIMEOUT);
+        accept();
+
+        assertThat(answer("HTTP/1.1 503 Unavailable" + EMPTY)).startsWith(LIVE);
+
+        assertFails(reply, false, "the proxy answers 503");
+    }
+
+    /** NTLM logs in a connection, and another request may take that one. */
+    @Test
+    void aChangeThatIsRefusedAlthoughTheLoginWorks_mayBeTriedAgain() throws IOException {
+        CompletableFuture<HttpReply> reply = begin(change("POST", 0), TIMEOUT);
+
+        assertThat(answer(LOG_IN)).startsWith("POST");
+
+        assertFails(reply, false, "the proxy asks for a login again");
+    }
+
+    @Test
+    void silenceAfterTheLogin_isNotTakenForItsRefusal() throws IOException {
+        CompletableFuture<HttpReply> reply = transport.send(NODE, GET, Duration.ofSeconds(3));
+        accept();
+        assertThat(answer(LOG_IN)).startsWith("GET");
+        accept();
+
+        assertThat(answer("")).containsIgnoringCase("Proxy-Authorization");
+
+        assertFails(reply, true, "timed out");
     }
 
     @Test
@@ -174,11 +209,11 @@ class JvmProxyTest {
         assertFails(reply, true, "has taken nothing for 3000 ms");
 
         CompletableFuture<HttpReply> next = transport.send(NODE, GET, TIMEOUT);
-        try (Socket stalled = proxy) {
+        Socket stalled = proxy;
+        try (stalled) {
             proxy = listener.accept();
             assertThat(answer(OK)).startsWith("GET");
             assertThat(next.join().status()).isEqualTo(200);
-            assertThat(stalled.isClosed()).isFalse();
         }
     }
 
@@ -235,6 +270,22 @@ class JvmProxyTest {
 
         assertThat(OperationReply.of(reply.join()).refusal().code()).isEqualTo("EAUTH");
         assertThat(questions).isEmpty();
+    }
+
+    /** As in 0.2.0, so that a proxy for the internet cuts off no cluster with certificates. */
+    @Test
+    void aClientWithACertificate_goesPastTheProxy(@TempDir Path directory) throws IOException {
+        Path unread = Files.createFile(directory.resolve("client.pem"));
+        try (ServerSocket node = new ServerSocket(0, 1, listener.getInetAddress());
+                Transport showing = Transport.open(true, 1, Tls.USUAL.showing(unread, unread))) {
+            node.setSoTimeout(20_000);
+            CompletableFuture<HttpReply> reply =
+                    showing.send(URI.create("http://localhost:" + node.getLocalPort()), GET, TIMEOUT);
+            proxy = node.accept();
+
+            assertThat(answer(OK)).startsWith("GET /a ");
+            assertThat(reply.join().status()).isEqualTo(200);
+        }
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.metroon.client;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
@@ -30,11 +31,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import javax.net.ssl.HostnameVerifier;
+import javax.net.ssl.HttpsURLConnection;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -61,14 +65,16 @@ class SquidTest {
 
     private final ProxySelector usual = ProxySelector.getDefault();
     private final Authenticator usualAuthenticator = Authenticator.getDefault();
+    private final HostnameVerifier usualVerifier = HttpsURLConnection.getDefaultHostnameVerifier();
     private final List<String> questions = new CopyOnWriteArrayList<>();
     private final List<String> arrived = new CopyOnWriteArrayList<>();
+    private volatile int status = 200;
     private volatile String password = "secret";
     private Authority authority;
     private @Nullable HttpServer node;
     private @Nullable Process squid;
 
-    /** Squid's Digest knows only MD5. The JDK reads this once. */
+    /** Squid's Digest knows only MD5. The JDK reads this once, with the first Digest. */
     @BeforeAll
     static void allowMd5() {
         System.setProperty("http.auth.digest.reEnabledAlgorithms", "MD5");
@@ -92,6 +98,7 @@ class SquidTest {
     void stop() throws InterruptedException {
         ProxySelector.setDefault(usual);
         Authenticator.setDefault(usualAuthenticator);
+        HttpsURLConnection.setDefaultHostnameVerifier(usualVerifier);
         if (squid != null) {
             squid.destroy();
             squid.waitFor();
@@ -117,7 +124,8 @@ class SquidTest {
                 arrived.add(exchange.getRequestMethod()
                         + (exchange.getRequestHeaders().containsKey("Proxy-Authorization") ? " with a login" : ""));
             }
-            exchange.sendResponseHeaders(200, body.length == 0 ? -1 : body.length);
+            exchange.getResponseHeaders().add("Proxy-Authenticate", "Basic realm=node");
+            exchange.sendResponseHeaders(status, body.length == 0 ? -1 : body.length);
             exchange.getResponseBody().write(body);
             exchange.close();
         });
@@ -135,7 +143,7 @@ class SquidTest {
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxr-xr-x"));
         publish("basic", "ann:$apr1$metroon$v8pYgjE.oeokm5sUPKMrv/\n");
         publish("digest", "ann:secret\n");
-        publish("hosts", "127.0.0.1 node.invalid\n");
+        publish("hosts", "127.0.0.1 node.invalid other.invalid\n");
         publish("squid.conf", """
                 http_port 127.0.0.1:%s
                 hosts_file %s/hosts
@@ -217,5 +225,35 @@ class SquidTest {
         assertThat(questions)
                 .as("the second answer repeats the first, and is not sent")
                 .hasSize(2);
+    }
+
+    private HttpReply get(URI endpoint) {
+        try (Transport transport = Transport.open(true, 1, Tls.USUAL.trusting(authority.certificate()))) {
+            return transport
+                    .send(endpoint, HttpCall.get("/a", Map.of()), Duration.ofMinutes(1))
+                    .join();
+        }
+    }
+
+    @Test
+    void aNodeBehindATunnel_thatAsksLikeAProxy_getsNoLogin() throws IOException {
+        URI endpoint = startNode(true);
+        startSquid("digest");
+        status = 407;
+
+        assertThat(get(endpoint).status()).isEqualTo(407);
+
+        assertThat(arrived).containsExactly("GET");
+    }
+
+    @Test
+    void theNameOfANode_isChecked_whateverTheDefaultOfTheJvm() throws IOException {
+        URI endpoint = URI.create(startNode(true).toString().replace("node", "other"));
+        startSquid("digest");
+        HttpsURLConnection.setDefaultHostnameVerifier((host, session) -> true);
+
+        assertThatThrownBy(() -> get(endpoint)).hasMessageContaining("a TLS certificate was not accepted");
+
+        assertThat(arrived).isEmpty();
     }
 }
