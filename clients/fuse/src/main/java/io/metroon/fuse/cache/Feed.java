@@ -23,7 +23,7 @@ public final class Feed implements Runnable {
     private static final Duration RETRY = Duration.ofSeconds(5);
 
     /** How long an event waits for the answer to a change of this mount, whose echo it may be. For the same name it waits up to {@link #GRACE}. */
-    private static final Duration HOLD = Duration.ofMillis(20);
+    private static final Duration HOLD = Duration.ofMillis(10);
 
     /** An event that waits does so this much longer. Those behind it are then due too, and need no wake-up each. */
     private static final Duration GATHER = Duration.ofMillis(10);
