@@ -42,6 +42,12 @@ final class JvmProxy {
     private static final Set<String> METHODS = Set.of("GET", "PUT", "POST", "DELETE");
     private static final int WRITE_PIECE_BYTES = 64 << 10;
 
+    /** NTLM logs in a connection, which another request may take before the change gets it. */
+    private static final int LOGINS_MAX = 3;
+
+    /** For a balancer that passes on nothing but {@code /v1}. It is the second choice, since a node with users refuses it. */
+    private static final HttpCall VERSION = HttpCall.get("/v1", Map.of());
+
     /** The JDK has no classes for these failures. */
     private static final String REFUSED_TUNNEL = "SOCKS : authentication failed|Unable to tunnel .*HTTP/1\\.. 407.*";
 
@@ -166,22 +172,22 @@ final class JvmProxy {
                     return answer;
                 }
             }
-            if (!logIn()) {
-                return refusedByProxy();
+            for (int logins = 0; logins < LOGINS_MAX && logIn(); logins++) {
+                HttpReply answer = exchange(call, sink);
+                if (answer.status() != HttpReply.PROXY_LOGIN_REQUIRED) {
+                    return answer;
+                }
             }
-            HttpReply answer = exchange(call, sink);
-            if (answer.status() == HttpReply.PROXY_LOGIN_REQUIRED) {
-                // NTLM logs in a connection, which another request may have taken.
-                sent = false;
-                throw new IOException("the proxy asks for a login again");
-            }
-            return answer;
+            return refusedByProxy();
         }
 
         /** Returns whether the proxy accepts it. */
         private boolean logIn() throws IOException {
             try {
                 HttpReply answer = exchange(HttpCall.LIVE, null);
+                if (answer.unknown()) {
+                    answer = exchange(VERSION, null);
+                }
                 if (answer.unknown()) {
                     // The same answer to a change would leave its outcome unknown.
                     throw new IOException("the proxy answers " + answer.status());

@@ -10,6 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the questions of an HTTP proxy to the JVM's default {@link Authenticator}, and gives up when that repeats an answer within a request. The JDK
  * would try a wrong password twenty times, which can lock an account. The questions of a node get no answer, since it might be the proxy's password.
+ * But a login that the JDK has kept is sent without a question.
  */
 final class ProxyPasswords extends Authenticator {
     private static final ThreadLocal<Request> REQUEST = ThreadLocal.withInitial(Request::new);

@@ -44,6 +44,7 @@ class JvmProxyTest {
     private static final String OK = "HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok";
     private static final String EMPTY = "\r\nContent-Length: 0\r\n\r\n";
     private static final String LOG_IN = "HTTP/1.1 407 Login\r\nProxy-Authenticate: Basic realm=office" + EMPTY;
+    private static final String NO_ROUTE = "HTTP/1.1 503 Unavailable\r\nConnection: close" + EMPTY;
     private static final String LIVE = "GET " + NODE + "/health/live ";
     private static final HttpCall GET = HttpCall.get("/a", Map.of());
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
@@ -176,19 +177,38 @@ class JvmProxyTest {
         CompletableFuture<HttpReply> reply = transport.send(NODE, change("POST", 0), TIMEOUT);
         accept();
 
-        assertThat(answer("HTTP/1.1 503 Unavailable" + EMPTY)).startsWith(LIVE);
+        assertThat(answer(NO_ROUTE)).startsWith(LIVE);
+        accept();
+        assertThat(answer(NO_ROUTE)).startsWith("GET " + NODE + "/v1 ");
 
         assertFails(reply, false, "the proxy answers 503");
     }
 
-    /** NTLM logs in a connection, and another request may take that one. */
     @Test
-    void aChangeThatIsRefusedAlthoughTheLoginWorks_mayBeTriedAgain() throws IOException {
-        CompletableFuture<HttpReply> reply = begin(change("POST", 0), TIMEOUT);
+    void aChange_isSent_ifOnlyThePathsOfTheApiArePassedOn() throws IOException {
+        CompletableFuture<HttpReply> reply = transport.send(NODE, change("POST", 0), TIMEOUT);
+        accept();
+        assertThat(answer(NO_ROUTE)).startsWith(LIVE);
+        accept();
+        assertThat(answer(OK)).startsWith("GET " + NODE + "/v1 ");
 
-        assertThat(answer(LOG_IN)).startsWith("POST");
+        assertThat(answer(OK)).startsWith("POST");
 
-        assertFails(reply, false, "the proxy asks for a login again");
+        assertThat(reply.join().status()).isEqualTo(200);
+    }
+
+    @Test
+    void aChangeThatIsRefusedAlthoughTheLoginWorks_isTriedThreeTimes() throws IOException {
+        CompletableFuture<HttpReply> reply = transport.send(NODE, change("POST", 0), TIMEOUT);
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            accept();
+            assertThat(answer(OK)).startsWith(LIVE);
+            assertThat(answer(LOG_IN)).startsWith("POST");
+        }
+
+        assertThat(reply.join().status()).isEqualTo(407);
+        assertNoFurtherConnection();
     }
 
     @Test

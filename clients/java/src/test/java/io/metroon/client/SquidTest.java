@@ -236,7 +236,7 @@ class SquidTest {
     }
 
     @Test
-    void aNodeBehindATunnel_thatAsksLikeAProxy_getsNoLogin() throws IOException {
+    void aNodeBehindATunnel_thatAsksLikeAnotherProxy_getsNoLogin() throws IOException {
         URI endpoint = startNode(true);
         startSquid("digest");
         status = 407;
