@@ -574,10 +574,9 @@ def lone_calls(machine: Machine, points: dict[str, Path], chosen: argparse.Names
         calls["a create by HTTP"] = "metroon", functools.partial(lone.by_http, f"http://{HOST}:{machine.ports[points['metroon']]}")
     for name in (name for name in ("metroon", *VARIANTS, "baseline") if name in points):
         calls[f"an empty file in the mount: {SYSTEMS[name].title}"] = name, functools.partial(lone.in_mount, points[name])
-    for title, (name, call) in calls.items():
+    for title, (_, call) in calls.items():
         if title != lone.FLOOR:
-            with machine.turns.of(name):
-                warm_up(title, functools.partial(guarded, functools.partial(call, NEW_FILES if chosen.warm_up else 1)), chosen.warm_up)
+            warm_up(title, functools.partial(guarded, functools.partial(call, NEW_FILES if chosen.warm_up else 1)), chosen.warm_up)
     rounds: lone.Rounds = {title: [] for title in calls}
     for _ in range(chosen.rounds):
         for title, (name, call) in calls.items():
@@ -723,8 +722,7 @@ def main() -> None:
             inputs = prepare(machine.work, chosen.files, chosen.mebibytes)
             small = prepare(machine.directory("warm-up"), min(chosen.files, 200), min(chosen.mebibytes, 16))
             for name, point in points.items():
-                with machine.turns.of(name):
-                    warm_up_jobs(name, point, jobs, small, chosen.warm_up if SYSTEMS[name].program == "java" else 0)
+                warm_up_jobs(name, point, jobs, small, chosen.warm_up if SYSTEMS[name].program == "java" else 0)
             times, copies = measure(machine, points, jobs, inputs, chosen.rounds)
             print(table(times, inputs), flush=True)
             results |= times

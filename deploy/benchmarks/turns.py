@@ -2,7 +2,8 @@
 
 Systems that are compared run side by side, so that they can take turns while the machine's speed drifts. But they also work between their turns:
 MooseFS polls thousands of times a second, and Metroon compiles and merges after a job. The system that is timed would pay for that.
-So a turn pauses the others, and lets its own system finish what is left from the last turn or has come due in its pause.
+So a turn waits until all have come to rest, and then pauses the others. It should last seconds: in a pause of minutes, a cluster loses its
+connections and its leader.
 """
 import contextlib
 import os
@@ -42,29 +43,36 @@ class Turns:
         """Pauses the processes that this system doesn't need. For a name that was not added, these are all."""
         others = {pid: start for pid, start in self.starts.items() if pid not in self.pids.get(system, ())}
         over = threading.Event()
+        if self.pids:
+            await_rest(self.pids)
         with ThreadPoolExecutor(1) as thread:
             pausing = thread.submit(pause, others, over)
             try:
-                if self.pids:
-                    await_rest(self.pids.get(system, set()))
                 yield
             finally:
                 over.set()
                 pausing.result()
 
 
-def await_rest(pids: set[int]) -> None:
+def await_rest(systems: dict[str, set[int]]) -> None:
     deadline = time.monotonic() + REST_WAIT_SECONDS
-    while time.monotonic() < deadline:
-        before = sum(map(processor_seconds, pids))
+    while True:
+        before = {name: processor_seconds(pids) for name, pids in systems.items()}
         time.sleep(RESTING_SECONDS)
-        if sum(map(processor_seconds, pids)) - before < RESTING_SHARE * RESTING_SECONDS:
+        busy = [name for name, pids in systems.items() if processor_seconds(pids) - before[name] >= RESTING_SHARE * RESTING_SECONDS]
+        if not busy:
             return
-    print(f"A turn begins although its system is still busy after {REST_WAIT_SECONDS} s.", file=sys.stderr, flush=True)
+        if time.monotonic() >= deadline:
+            print(f"A turn begins although {busy[0]} has not come to rest in {REST_WAIT_SECONDS} s.", file=sys.stderr, flush=True)
+            return
 
 
-def processor_seconds(pid: int) -> float:
-    return (status(pid, USER_TIME_FIELD) + status(pid, SYSTEM_TIME_FIELD)) / os.sysconf("SC_CLK_TCK")
+def processor_seconds(pids: set[int]) -> float:
+    ticks = 0
+    for pid in pids:
+        with contextlib.suppress(FileNotFoundError, ProcessLookupError):
+            ticks += status(pid, USER_TIME_FIELD) + status(pid, SYSTEM_TIME_FIELD)
+    return ticks / os.sysconf("SC_CLK_TCK")
 
 
 def status(pid: int, field: int) -> int:

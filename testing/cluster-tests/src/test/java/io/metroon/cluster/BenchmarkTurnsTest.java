@@ -64,7 +64,7 @@ class BenchmarkTurnsTest {
     }
 
     @Test
-    void aTurn_waitsForItsSystemToRest_andSaysIfItDoesNot() throws Exception {
+    void aTurn_waitsForEverySystemToRest_andNamesOneThatDoesNot() throws Exception {
         String script = """
                 # On a busy machine, a loop gets only a part of a processor.
                 turns.RESTING_SHARE, turns.RESTING_SECONDS, turns.REST_WAIT_SECONDS = 0.001, 1, 3
@@ -74,13 +74,13 @@ class BenchmarkTurnsTest {
                     process = subprocess.Popen(command)
                     machine.add(name, [process.pid])
                     began = time.monotonic()
-                    with machine.of(name):
+                    with machine.of("idle"):
                         print(name, flush=True)
                     process.kill()
                 print(time.monotonic() - began >= 3)
                 """;
 
         assertThat(printedBy(script))
-                .containsExactly("idle", "A turn begins although its system is still busy after 3 s.", "busy", "True");
+                .containsExactly("idle", "A turn begins although busy has not come to rest in 3 s.", "busy", "True");
     }
 }
