@@ -48,9 +48,6 @@ final class JvmProxy {
     /** For a balancer that passes on nothing but {@code /v1}. It is the second choice, since a node with users refuses it. */
     private static final HttpCall VERSION = HttpCall.get("/v1", Map.of());
 
-    /** The JDK has no classes for these failures. */
-    private static final String REFUSED_TUNNEL = "SOCKS : authentication failed|Unable to tunnel .*HTTP/1\\.. 407.*";
-
     private final Tls tls;
     private final Executor threads;
     private final ScheduledExecutorService timer;
@@ -224,8 +221,8 @@ final class JvmProxy {
                 // A proxy that refuses a long body may close the connection before its answer can be read.
                 passed.remove(endpoint);
                 connection.disconnect();
-                if (String.valueOf(failed.getMessage()).matches(REFUSED_TUNNEL)) {
-                    return refusedByProxy();
+                if (!sent && ProxyPasswords.hasGivenUp()) {
+                    return refusedByProxy(); // the JDK reports a refused tunnel without its status
                 }
                 throw failed;
             } finally {
@@ -326,7 +323,8 @@ final class JvmProxy {
         } catch (FileNotFoundException | HttpRetryException | ProtocolException refused) {
             // These stand for a status: 404, a demand for a login, and too many of them.
         } catch (IOException failed) {
-            if (!String.valueOf(failed.getMessage()).startsWith("Server returned HTTP response code")) {
+            // Any other status from 400 on is a plain IOException. Timeouts and broken connections have subclasses.
+            if (failed.getClass() != IOException.class) {
                 throw failed;
             }
         }

@@ -22,6 +22,7 @@ final class ProxyPasswords extends Authenticator {
     private static final class Request {
         final Set<List<String>> answers = new HashSet<>();
         boolean mayAnswer = true;
+        boolean gaveUp;
     }
 
     private ProxyPasswords() {}
@@ -40,13 +41,19 @@ final class ProxyPasswords extends Authenticator {
         REQUEST.get().mayAnswer = false;
     }
 
+    /** Whether the proxy's last question to this thread's request has got no answer. */
+    static boolean hasGivenUp() {
+        return REQUEST.get().gaveUp;
+    }
+
     static void endRequest() {
         REQUEST.remove();
     }
 
     @Override
     protected @Nullable PasswordAuthentication getPasswordAuthentication() {
-        if (getRequestorType() != RequestorType.PROXY || !REQUEST.get().mayAnswer) {
+        Request request = REQUEST.get();
+        if (getRequestorType() != RequestorType.PROXY || !request.mayAnswer) {
             return null;
         }
         PasswordAuthentication login = requestPasswordAuthentication(
@@ -58,10 +65,11 @@ final class ProxyPasswords extends Authenticator {
                 getRequestingScheme(),
                 getRequestingURL(),
                 RequestorType.PROXY);
-        if (login == null) {
-            return null;
-        }
-        List<String> answer = List.of(getRequestingScheme(), login.getUserName(), new String(login.getPassword()));
-        return REQUEST.get().answers.add(answer) ? login : null;
+        request.gaveUp = login == null || !request.answers.add(answer(login));
+        return request.gaveUp ? null : login;
+    }
+
+    private List<String> answer(PasswordAuthentication login) {
+        return List.of(getRequestingScheme(), login.getUserName(), new String(login.getPassword()));
     }
 }

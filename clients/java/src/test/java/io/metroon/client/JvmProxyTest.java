@@ -331,9 +331,11 @@ class JvmProxyTest {
         if (accepted) {
             socks("\5\1\0\3\14node.invalid\1\1", "\5\0\0\1\0\0\0\0\0\0");
             assertThat(answer(OK)).startsWith("GET /a ");
+            assertThat(reply.join().status()).isEqualTo(200);
+        } else {
+            assertFails(reply, false, "authentication failed");
         }
 
-        assertThat(reply.join().status()).isEqualTo(accepted ? 200 : 407);
         assertThat(questions).containsOnly("SERVER SOCKS5");
     }
 
