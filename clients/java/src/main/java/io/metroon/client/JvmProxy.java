@@ -323,7 +323,8 @@ final class JvmProxy {
         } catch (FileNotFoundException | HttpRetryException | ProtocolException refused) {
             // These stand for a status: 404, a demand for a login, and too many of them.
         } catch (IOException failed) {
-            // Any other status from 400 on is a plain IOException. Timeouts and broken connections have subclasses.
+            // Any other status from 400 on is a plain IOException.
+            // So is a failed write, which is thrown again if no status has come.
             if (failed.getClass() != IOException.class) {
                 throw failed;
             }
