@@ -31,10 +31,10 @@ record Handovers(OpenFiles files, Calls calls) {
     void prepare(Collection<OpenFile> opens) {
         files.flushAll();
         try {
-            // The next process knows nothing of them.
+            // The next process may be of a release that takes no keys.
             Waits.repeatable(calls.unknown.settle(calls.client));
         } catch (RefusedException login) {
-            // A handover is how a mount gets another token.
+            // A handover is how a mount gets another token, with which the next process spends them.
         }
         for (CompletableFuture<?> held : files.hold(
                 opens.stream().filter(open -> !open.path().isInSnapshot()).toList())) {

@@ -974,6 +974,19 @@ public final class OpenFiles implements AutoCloseable {
         return handover;
     }
 
+    /**
+     * After {@link #suspend}, the idempotency keys of the changes that may still land. There are some only if the cluster has refused to spend
+     * them, as it does for a token that has ended.
+     */
+    public Set<String> unknownChanges() {
+        return calls.unknown.keys();
+    }
+
+    /** Before {@link #resume}, takes the {@link #unknownChanges} of the earlier process, so that none lands behind a later write or unlock. */
+    public void inheritUnknownChanges(Set<String> keys) {
+        calls.unknown.inherit(calls.client, keys);
+    }
+
     /** Goes on with what another process has left, before any other call. Returns the opens by their keys; none if the lease has ended. */
     public Map<Long, OpenFile> resume(Handover handover) {
         return new Handovers(this, calls).resume(handover);

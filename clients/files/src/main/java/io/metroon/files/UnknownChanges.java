@@ -39,6 +39,16 @@ final class UnknownChanges {
         }
     }
 
+    Set<String> keys() {
+        return Set.copyOf(keys);
+    }
+
+    /** Takes the keys of an earlier process. It begins to spend them at once, since a crash would lose them. */
+    void inherit(MetroonClient client, Set<String> inherited) {
+        keys.addAll(inherited);
+        CompletableFuture<?> unused = settle(client);
+    }
+
     /** Starts the request for these operations when no unknown change can land behind them. */
     <T> CompletableFuture<T> before(
             MetroonClient client, List<Operation> operations, Supplier<CompletableFuture<T>> request) {

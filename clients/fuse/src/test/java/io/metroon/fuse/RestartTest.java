@@ -945,6 +945,32 @@ class RestartTest {
         }
     }
 
+    /** The relay stands for a node that hangs, and executes the write when it wakes up. */
+    @Test
+    void anUnknownWrite_doesNotLandAfterARemountThatReplacesARefusedLogin() throws IOException {
+        try (Machine here = impatientMount()) {
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            here.network.holdChanges();
+            here.kernel.write(holder, 0, "old");
+            assertThatThrownBy(() -> here.operations().files().sync(holder.handle()))
+                    .hasMessage("EIO");
+            here.network.passLaterRequests();
+            here.network.refuses = request -> Optional.of(new Relay.Refusal(401, "EAUTH"));
+
+            here.restart(false, () -> here.network.refuses = null);
+            var later = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR);
+            here.kernel.write(later, 0, "new");
+            here.operations().files().sync(later.handle());
+            long revision = rest.putContent("/mark", "").version();
+            here.network.release();
+            await().until(() ->
+                    rest.execute(new Operation.GetStat(MetroonPath.ROOT, false)).revision() > revision);
+
+            assertThat(rest.readString("/lock")).isEqualTo("new");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void manyClosesOfAnOutage_areSentByTheNextProcess(boolean crashes) throws IOException {

@@ -61,8 +61,16 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     /** The guards that know open files. */
     public record Guards(CurrentPaths paths, KernelPages pages, WholeAppends appends, SqliteWal databases) {}
 
-    /** What a planned restart passes on. */
-    record Saved(Handover files, Map<Long, Set<FileHandles.Owner>> owners, SqliteWal.Claims claims) {}
+    /**
+     * What a planned restart passes on.
+     *
+     * @param unknownChanges null from a process of 0.2.0
+     */
+    record Saved(
+            Handover files,
+            Map<Long, Set<FileHandles.Owner>> owners,
+            SqliteWal.Claims claims,
+            @Nullable Set<String> unknownChanges) {}
 
     /** Without a file, it is opened again by its path. */
     private record Inherited(
@@ -145,7 +153,11 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         nodes.remote().untold.nodes().stream()
                 .filter(node -> node.writers == 0 || !reporting.contains(node.id))
                 .forEach(node -> damage.handOver(node.id));
-        return new Saved(handover, handles.lockOwners(), guards.databases.claims());
+        return new Saved(
+                handover,
+                handles.lockOwners(),
+                guards.databases.claims(),
+                nodes.remote().files.unknownChanges());
     }
 
     void resume(Saved saved) {
@@ -154,6 +166,9 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
                 .filter(due -> !due.unlocks())
                 .map(ReleaseRecords.Due::handle)
                 .toList();
+        if (saved.unknownChanges != null) {
+            nodes.remote().files.inheritUnknownChanges(saved.unknownChanges);
+        }
         Map<Long, OpenFile> files = nodes.remote().files.resume(saved.files);
         nodes.remote().files.closeInherited(unclosed);
         releases.dropInherited();
