@@ -41,7 +41,7 @@ public interface Host {
 
         @Override
         public Intent intent(Caller caller, byte[] name) {
-            return SystemCall.of(caller).intent(name);
+            return SystemCall.intentOf(caller, name);
         }
 
         @Override

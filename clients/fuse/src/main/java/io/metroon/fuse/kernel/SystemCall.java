@@ -5,6 +5,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,6 +36,8 @@ public record SystemCall(int pid, List<String> words) {
     private static final int LINE_BYTES_MAX = 256;
     private static final ProcFiles CALLS = new ProcFiles("syscall");
     private static final ProcFiles MEMORY = new ProcFiles("mem");
+
+    private static final boolean SEES_LOOKUPS = isSafeToRead(System.getProperty("os.version", ""));
 
     /** By number, on this processor. */
     private static final Map<String, Kind> KINDS = kinds(System.getProperty("os.arch", ""));
@@ -105,6 +109,21 @@ public record SystemCall(int pid, List<String> words) {
             List.of(numbers.split(" ", -1)).forEach(number -> kinds.put(number, kind));
         }
         return Map.copyOf(kinds);
+    }
+
+    /** Before Linux 5.7, execve(2) holds a lock during its lookups for which the read would wait, so both would hang. */
+    static boolean isSafeToRead(String kernelRelease) {
+        Matcher version = Pattern.compile("(\\d{1,4})\\.(\\d{1,4})").matcher(kernelRelease);
+        if (!version.lookingAt()) {
+            return false;
+        }
+        int major = Integer.parseInt(version.group(1));
+        return major > 5 || (major == 5 && Integer.parseInt(version.group(2)) >= 7);
+    }
+
+    /** What the call of a request that has no answer yet does with a name. */
+    public static Intent intentOf(Caller caller, byte[] name) {
+        return SEES_LOOKUPS ? of(caller).intent(name) : Intent.USES;
     }
 
     /** The call of a request that has no answer yet. */

@@ -15,6 +15,19 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 @EnabledOnOs(value = OS.LINUX, disabledReason = "the calls are those of Linux")
 class SystemCallTest {
+    @ParameterizedTest
+    @CsvSource({
+        "4.20.17, false",
+        "5.6.19-300.fc32, false",
+        "5.7.0, true",
+        "5.10.0-28-amd64, true",
+        "6.1, true",
+        "'', false"
+    })
+    void aCall_isReadOnlyOnAKernelWhereThatCannotHang(String release, boolean safe) {
+        assertThat(SystemCall.isSafeToRead(release)).isEqualTo(safe);
+    }
+
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
         # the call                   | number | flags    | stack          | intent
