@@ -889,6 +889,13 @@ public final class OpenFile implements AutoCloseable {
         return lasting || closed ? Optional.empty() : Optional.ofNullable(handle);
     }
 
+    /** The version after the last change through any open of this client; 0 if there was none. A read or a lock can bring a later one. */
+    public long lastOwnVersion() {
+        synchronized (calls.monitor) {
+            return file.queue.lastOwnVersion();
+        }
+    }
+
     /** Whether it has no write that is buffered, on its way or lost. */
     public boolean isStored() {
         synchronized (calls.monitor) {

@@ -86,6 +86,9 @@ final class WriteQueue {
     /** Those after the last changes by this queue, sorted. A set would take more heap than all the rest of an open file. */
     private long[] ownVersions = {0};
 
+    /** The version of the file after its last change, of content or attributes. */
+    private long lastOwnVersion;
+
     /** Hears the answers. */
     interface Listener {
         void changed(Stat stat);
@@ -492,6 +495,7 @@ final class WriteQueue {
 
     /** After a change of attributes alone, the content may be another client's. */
     private void noteOwn(Stat stat) {
+        lastOwnVersion = Math.max(lastOwnVersion, stat.version());
         if (stat.contentVersion() == stat.version() && !hasWritten(stat.contentVersion())) {
             int dropped = ownVersions.length == OWN_VERSIONS_MAX ? 1 : 0;
             ownVersions = Arrays.copyOfRange(ownVersions, dropped, ownVersions.length + 1);
@@ -503,6 +507,10 @@ final class WriteQueue {
     /** Whether one of its last changes has left the content at this version. */
     boolean hasWritten(long contentVersion) {
         return Arrays.binarySearch(ownVersions, contentVersion) >= 0;
+    }
+
+    long lastOwnVersion() {
+        return lastOwnVersion;
     }
 
     /** Reports a loss, and drops the unsent writes and other changes of the content under this lease. */

@@ -16,9 +16,11 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.PosixAcl;
 import io.metroon.client.Quota;
+import io.metroon.client.RangeLock;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.DiskCache;
 import io.metroon.files.OpenFiles;
+import io.metroon.files.OpenOptions;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Freshness;
@@ -176,6 +178,37 @@ class MountCallsTest {
         assertTimeout(
                 Duration.ofSeconds(14),
                 () -> assertThatThrownBy(() -> files.lock(rival, exclusive)).hasMessage("EAGAIN"));
+    }
+
+    /** The answer to a refused lock has the file's attributes, so the event of the holder's change tells the mount nothing new. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aChangeThatARefusedLockHasSeen_showsAfterTheClose(boolean writes) {
+        kernel.writeFile(ROOT, "lock", "1");
+        here.catchUp();
+        Descriptor loser = kernel.open(ROOT, "lock", ModelKernel.O_RDWR);
+        kernel.stat(ROOT, "lock");
+        here.feed.hold();
+        try (OpenFiles elsewhere = OpenFiles.over(node.client(), OpenFiles.Settings.of("holder"))) {
+            elsewhere
+                    .open(MetroonPath.of("/lock"), OpenOptions.WRITE)
+                    .lock(new RangeLock(1, true, RangeLock.Type.EXCLUSIVE, 0, RangeLock.TO_THE_END, 1));
+            if (writes) {
+                rest.putContent("/lock", "4711");
+            } else {
+                rest.setAttributes("/lock", Attributes.NONE.mode(0600));
+            }
+            Lock exclusive = new Lock(loser.handle(), true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1);
+            assertThatThrownBy(() -> here.operations().files().lock(loser.handle(), exclusive))
+                    .hasMessage("EAGAIN");
+            kernel.close(loser);
+            here.catchUp();
+
+            assertThat(kernel.stat(ROOT, "lock").size())
+                    .isEqualTo(rest.stat("/lock").size());
+            assertThat(kernel.stat(ROOT, "lock").mode() & 0777)
+                    .isEqualTo(rest.stat("/lock").mode());
+        }
     }
 
     /** The owner of such a lock is the address of the kernel's open file, which the next open can get before the release is sent. */

@@ -504,6 +504,14 @@ public final class Cache {
         }
     }
 
+    /** The same if another client's change came last. Its event will not count as new, so this does what the event would. */
+    public synchronized void learnForeign(Node node, Stat stat) {
+        if (node.isLive() && stat.version() > node.stat.version()) {
+            updated(node, stat, false);
+            setStat(node, stat);
+        }
+    }
+
     private void setStat(Node node, Stat stat) {
         long before = table.bytes();
         boolean wasListable = hasEntries(node) && isListable(node);

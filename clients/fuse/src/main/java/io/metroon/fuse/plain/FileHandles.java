@@ -369,7 +369,16 @@ public final class FileHandles implements Operations.Files<Request> {
             return handle;
         });
         if (handle.writes) {
-            cache.learnOwn(handle.node, handle.file.stat());
+            learn(handle);
+        }
+    }
+
+    private void learn(Handle handle) {
+        Stat stat = handle.file.stat();
+        if (stat.version() <= handle.file.lastOwnVersion()) {
+            cache.learnOwn(handle.node, stat);
+        } else {
+            cache.learnForeign(handle.node, stat);
         }
     }
 
@@ -611,7 +620,7 @@ public final class FileHandles implements Operations.Files<Request> {
         RangeLock range = range(lock);
         if (lock.type() == LockType.NONE) {
             ask(handle, file -> file.tryLock(range));
-            cache.learnOwn(node, handle.file.stat());
+            learn(handle);
             return;
         }
         Owner owner = new Owner(lock.owner(), lock.flock());
