@@ -746,6 +746,33 @@ class MountCallsTest {
         assertThat(rest.readString("/d/log")).isEqualTo("line");
     }
 
+    /** The program's path doesn't show that the name is also looked up as a directory, which no create follows. */
+    @Test
+    void aCreateBehindASymlink_findsADirectoryOfItsOwnName_rightAfterAnotherCreate() {
+        rest.createDirectory("/d");
+        rest.createDirectory("/d/data");
+        rest.createSymlink("/d/current", "data");
+        here.catchUp();
+        kernel.writeFile(ROOT, "d/log", "first");
+
+        kernel.writeFile(ROOT, "d/current/data", "second");
+
+        assertThat(rest.readString("/d/data/data")).isEqualTo("second");
+    }
+
+    @Test
+    void createsInADirectoryThatTheMountHasNotListed_takeOneListing() {
+        rest.createDirectory("/d");
+        rest.createFile("/d/old");
+        here.catchUp();
+        List.of("d/a", "d/b").forEach(name -> kernel.mkdir(ROOT, name));
+        long sent = here.client.requestsSent();
+
+        IntStream.range(0, 20).forEach(name -> kernel.mkdir(ROOT, "d/" + name));
+
+        assertThat(here.client.requestsSent() - sent).isEqualTo(20);
+    }
+
     @Test
     void rmdir_leavesAFileThatHasTakenTheName() {
         kernel.mkdir(ROOT, "d");

@@ -225,6 +225,30 @@ class MountProcessTest {
         }
     }
 
+    /** The new process knows no name yet, and each call comes right after a create in its directory. */
+    @Test
+    void aNameThatAProgramTriesToCreate_staysForOverlayfsAndForTheMountsBelowIt() throws Exception {
+        Program.require("python3");
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to mount");
+        cluster.run("mkdir", "/layers");
+        Path mounted = mounts.mount("/layers", "m");
+        mounts.sh("mkdir -p lower merged m/upper/d m/work m/tree/old/point && echo kept > m/upper/d/old");
+        mounts.sh("mount -t tmpfs below m/tree/old/point && echo below > m/tree/old/point/file");
+        try {
+            mounts.sh(Launcher.home().resolve("bin/metroon") + " remount m");
+            mounts.sh("mount -t overlay -o lowerdir=lower,upperdir=m/upper,workdir=m/work layers merged");
+
+            mounts.sh("for name in a b old; do echo more >> merged/d/$name; done");
+            mounts.sh(
+                    "python3 -c 'import os; [os.makedirs(\"m/tree/\" + name, exist_ok=True) for name in \"a b old\".split()]'");
+
+            assertThat(mounts.sh("cat merged/d/old m/tree/old/point/file")).isEqualTo("kept\nmore\nbelow\n");
+        } finally {
+            mounts.sh("umount merged m/tree/old/point || true");
+        }
+        mounts.unmount(mounted);
+    }
+
     /** The script takes the lock that the next process needs, and so keeps it from serving. */
     @Test
     void withoutAProcess_callsFailAfterTheTimeout_andAFileThatIsClosedMeanwhileLosesItsLock() throws Exception {

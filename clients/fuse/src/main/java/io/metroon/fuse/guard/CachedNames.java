@@ -101,7 +101,9 @@ final class CachedNames {
                 namesAhead.miss(parent, name, answersMissing);
             }
         } else if (unknown && !delegated && intent == Intent.CREATES && createsAnother(caller, parent)) {
-            throw Errno.ENOENT.exception();
+            // The name is probably free, but a guess could stay: overlayfs keeps it, and the kernel detaches the mounts
+            // below a name that it had.
+            namesAhead.miss(parent, name, true);
         }
         if (intent == Intent.CREATES && !createsAnother(caller, parent) && checks.refusesCreate(caller, parent)) {
             // No create would follow and find out that the name exists.
@@ -146,7 +148,7 @@ final class CachedNames {
         return entry;
     }
 
-    /** A program that has just made an entry here has the right to, and its next name is probably free too. If not, its create finds out. */
+    /** A program that has just made an entry here has the right to, and will probably make more. */
     private boolean createsAnother(Caller caller, Node directory) {
         Made made = lastMadeIn.get(slot(directory.id));
         return made != null
