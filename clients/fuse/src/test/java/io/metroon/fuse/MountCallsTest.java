@@ -211,6 +211,46 @@ class MountCallsTest {
         }
     }
 
+    /** After its own change, Linux drops only the size and the times. {@link ModelKernel} would drop all, so the change goes past it. */
+    @ParameterizedTest
+    @ValueSource(strings = {"d/log", "d"})
+    void aChmodThatTheAnswerToAnOwnChangeHasBrought_reachesTheKernel(String changed) {
+        kernel.mkdir(ROOT, "d");
+        Descriptor log = kernel.open(ROOT, "d/log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        here.catchUp();
+        kernel.stat(ROOT, changed);
+        here.feed.hold();
+        long id = Operations.ROOT
+                + rest.setAttributes("/" + changed, Attributes.NONE.mode(0700)).inode();
+
+        if (changed.equals("d")) {
+            here.operations().remove(ROOT, id, "log".getBytes(UTF_8), false);
+        } else {
+            here.operations().files().write(ROOT, log.handle(), 0, UTF_8.encode("line"), log.flags(), false);
+            here.operations().files().sync(log.handle());
+        }
+        here.catchUp();
+
+        assertThat(kernel.stat(ROOT, changed).mode() & 0777).isEqualTo(0700);
+    }
+
+    /** sendfile(2) and mappings end at the kernel's size, and don't ask for a newer one. */
+    @Test
+    void aGrowthThatTheAnswerToAnOwnWriteHasBrought_isAnnouncedAtTheNextOpen() {
+        kernel.writeFile(ROOT, "f", "1");
+        here.catchUp();
+        Descriptor writer = kernel.open(ROOT, "f", ModelKernel.O_WRONLY);
+        here.feed.hold();
+        rest.putContent("/f", "4711");
+        kernel.write(writer, 0, "0");
+        kernel.close(writer);
+        here.catchUp();
+
+        here.operations().files().open(ROOT, writer.node(), ModelKernel.O_RDONLY, false);
+
+        assertThat(kernel.pageNotices).contains("size 4, ending in 1");
+    }
+
     /** The owner of such a lock is the address of the kernel's open file, which the next open can get before the release is sent. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})

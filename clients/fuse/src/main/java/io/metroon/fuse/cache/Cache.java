@@ -441,14 +441,28 @@ public final class Cache {
 
     private void outdateKernel(Node node, Stat stat) {
         node.inKernel.changedElsewhere();
-        // The kernel refuses a chmod by the owner that it knows, without asking. A lookup corrects that.
-        // But on old kernels, a directory would lose the mounts below it together with its name.
-        if (!stat.isDirectory() && !stat.owner().equals(node.stat.owner())) {
-            node.links.forEach(link -> outdateName(link, false));
-        }
+        outdateNamesIfOwnerDiffers(node, node.stat, stat);
         if (stat.type() == EntryType.FILE && stat.contentVersion() != node.stat.contentVersion()) {
             outdated.content(node);
         } else {
+            outdated.attributes(node);
+        }
+    }
+
+    /**
+     * The kernel refuses a chmod by the owner that it knows, without asking. A lookup corrects that. But on old kernels, a directory would lose
+     * the mounts below it together with its name.
+     */
+    private void outdateNamesIfOwnerDiffers(Node node, Stat before, Stat after) {
+        if (!after.isDirectory() && !after.owner().equals(before.owner())) {
+            node.links.forEach(link -> outdateName(link, false));
+        }
+    }
+
+    /** Follows an own change after which the kernel drops only size and times. Its answer may have brought another client's change of rights. */
+    private void outdateIfRightsDiffer(Node node, Stat before) {
+        if (!Stats.haveSameRights(before, node.stat) && !node.inKernel.agreesWith(node.stat)) {
+            outdateNamesIfOwnerDiffers(node, before, node.stat);
             outdated.attributes(node);
         }
     }
@@ -499,15 +513,20 @@ public final class Cache {
      */
     public synchronized void learnOwn(Node node, Stat stat) {
         if (node.isLive() && stat.version() > node.stat.version()) {
+            Stat before = node.stat;
             recent.note(node.inode);
             setStat(node, stat);
+            outdateIfRightsDiffer(node, before);
         }
     }
 
-    /** The same if another client's change came last. Its event will not count as new, so this does what the event would. */
+    /** The same if another client's change came last. An event that is still to come will not count as new, so this does what it would. */
     public synchronized void learnForeign(Node node, Stat stat) {
         if (node.isLive() && stat.version() > node.stat.version()) {
-            updated(node, stat, false);
+            if (stat.version() > node.toldVersion) {
+                updated(node, stat, false);
+            }
+            recent.note(node.inode);
             setStat(node, stat);
         }
     }
@@ -831,7 +850,9 @@ public final class Cache {
         if (after == null) {
             directory.fresh = false;
         } else {
+            Stat before = directory.stat;
             learn(directory, after, ticket);
+            outdateIfRightsDiffer(directory, before);
         }
         if (link != null) {
             boolean current = isCurrent(link.node, ticket);

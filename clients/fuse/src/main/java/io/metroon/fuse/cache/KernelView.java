@@ -124,9 +124,9 @@ public final class KernelView {
         sizeLikely = size;
     }
 
-    /** Whether the file may have grown without the kernel since its last open. */
-    public boolean isOutgrown() {
-        return outgrown;
+    /** Whether the file may have grown without the kernel since its last open. The answer to an own write can bring such a size too. */
+    public boolean isOutgrown(long size) {
+        return outgrown || size > sizeMax;
     }
 
     public void outgrow() {

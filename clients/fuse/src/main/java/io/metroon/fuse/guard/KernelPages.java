@@ -258,7 +258,8 @@ public final class KernelPages extends Forwarding<Request> {
             } else {
                 current = dropOutdatedPages(file);
             }
-            add(node, opened, flags, file.inKernel.isOutgrown() ? 0 : file.stat.size());
+            long size = file.stat.size();
+            add(node, opened, flags, file.inKernel.isOutgrown(size) ? 0 : size);
             if ((flags & FileHandles.O_TRUNC) != 0) {
                 resized(node, end -> 0);
                 file.inKernel.showSize(0);
@@ -329,8 +330,8 @@ public final class KernelPages extends Forwarding<Request> {
         }
 
         private void catchUp(Node file) {
-            if (file.inKernel.isOutgrown()) {
-                long size = file.stat.size();
+            long size = file.stat.size();
+            if (file.inKernel.isOutgrown(size)) {
                 announce(file.id, size);
                 cache.announced(file, size);
             }
