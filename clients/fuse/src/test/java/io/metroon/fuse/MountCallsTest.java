@@ -787,12 +787,17 @@ class MountCallsTest {
     }
 
     /** The program's path doesn't show that the name is also looked up as a directory, which no create follows. */
-    @Test
-    void aCreateBehindASymlink_findsADirectoryOfItsOwnName_rightAfterAnotherCreate() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCreateBehindASymlink_findsADirectoryOfItsOwnName(boolean isListed) {
         rest.createDirectory("/d");
+        here.catchUp();
+        if (isListed) {
+            kernel.list(ROOT, "d");
+        }
+        here.feed.hold();
         rest.createDirectory("/d/data");
         rest.createSymlink("/d/current", "data");
-        here.catchUp();
         kernel.writeFile(ROOT, "d/log", "first");
 
         kernel.writeFile(ROOT, "d/current/data", "second");
@@ -801,16 +806,19 @@ class MountCallsTest {
     }
 
     @Test
-    void createsInADirectoryThatTheMountHasNotListed_takeOneListing() {
+    void createsAfterEachOfAnotherClient_takeOneListing() {
         rest.createDirectory("/d");
-        rest.createFile("/d/old");
-        here.catchUp();
-        List.of("d/a", "d/b").forEach(name -> kernel.mkdir(ROOT, name));
-        long sent = here.client.requestsSent();
+        for (int round = 0; round < 6; round++) {
+            String prefix = "d/" + round + "-";
+            rest.createFile("/" + prefix + "theirs");
+            here.catchUp();
+            List.of("a", "b").forEach(name -> kernel.mkdir(ROOT, prefix + name));
+            long sent = here.client.requestsSent();
 
-        IntStream.range(0, 20).forEach(name -> kernel.mkdir(ROOT, "d/" + name));
+            IntStream.range(0, 20).forEach(name -> kernel.mkdir(ROOT, prefix + name));
 
-        assertThat(here.client.requestsSent() - sent).isEqualTo(20);
+            assertThat(here.client.requestsSent() - sent).as("round %d", round).isEqualTo(20);
+        }
     }
 
     @Test

@@ -1,14 +1,20 @@
 package io.metroon.fuse.guard;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Cache.Found;
 import io.metroon.fuse.cache.Node;
 import io.metroon.fuse.cache.NodeTable;
+import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.host.Clock;
 import io.metroon.fuse.host.Host;
+import io.metroon.fuse.host.Moment;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.Errno;
+import io.metroon.fuse.kernel.Operations.Entry;
 import io.metroon.fuse.kernel.SystemCall.Intent;
 import io.metroon.fuse.plain.FileSystem;
 import io.metroon.fuse.plain.Inodes;
@@ -39,6 +45,9 @@ final class CachedNames {
 
     /** The last entry that a program has made in the directories with each hash. */
     private final AtomicReferenceArray<@Nullable Made> lastMadeIn = new AtomicReferenceArray<>(64);
+
+    /** When the kernel last got a symlink whose target has a name with each hash. */
+    private final AtomicReferenceArray<@Nullable Moment> lastInTarget = new AtomicReferenceArray<>(4_096);
 
     private record Made(Caller caller, long directory, long nanos) {
         boolean isRecentBy(Caller other, Clock clock) {
@@ -95,6 +104,10 @@ final class CachedNames {
         boolean delegated = !reasons.mustAsk(Need.CURRENT, parent);
         // A look at the system call has its price.
         Intent intent = retry || (delegated && !unknown) ? Intent.USES : host.intent(caller, bytes);
+        if (intent.makesName() && mayBeFromSymlink(name)) {
+            // It is the last name of the program's path, but may also be a directory on the way there.
+            intent = Intent.USES;
+        }
         if (unknown && (intent == Intent.EXAMINES || intent == Intent.READS)) {
             boolean answersMissing = !delegated && !reasons.mustAsk(Need.NAMES, parent);
             if (answersMissing || intent == Intent.EXAMINES) {
@@ -121,6 +134,7 @@ final class CachedNames {
             return null;
         }
         if (lacks) {
+            namesAhead.answeredMissing(parent);
             throw Errno.ENOENT.exception();
         }
         return cache.find(parent, name);
@@ -136,6 +150,28 @@ final class CachedNames {
         return cache.isOnlyNameShown(directory, name)
                 ? Known.SHOWN
                 : cache.child(directory, name) == null ? Known.NOTHING : Known.PRESENT;
+    }
+
+    /** Notes the answer to a lookup. The kernel keeps no name of a symlink, so each walk through one comes here first. */
+    void found(Entry entry) {
+        Octets target = Stats.type(entry.status().mode()) == EntryType.SYMLINK
+                ? cache.node(entry.node()).stat.target()
+                : null;
+        if (target != null) {
+            Moment now = cache.clock.now();
+            for (String name : new String(target.toBytes(), ISO_8859_1).split("/", -1)) {
+                lastInTarget.set(slot(name), now);
+            }
+        }
+    }
+
+    private boolean mayBeFromSymlink(Octets name) {
+        Moment last = lastInTarget.get(slot(new String(name.toBytes(), ISO_8859_1)));
+        return last != null && last.isAfter(cache.clock.nanos() - Cache.WALK_NANOS);
+    }
+
+    private int slot(String name) {
+        return Math.floorMod(name.hashCode(), lastInTarget.length());
     }
 
     /** Runs a request that makes an entry in a directory. */

@@ -20,13 +20,16 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches a page of a directory when a program looks up one unknown name after the other there, as git and make do. Thread-safe.
  *
- * <p>A page has paid if it has the wanted name, and most of its names were new. After one that has not, twice as many misses are needed for the
- * next. While programs use at least half of the names that pages bring, the first miss in a directory is enough.
+ * <p>A page has paid if it has the wanted name, and most of its names were new. So has one that has answered for enough missing names. After one
+ * that has not paid, twice as many misses are needed for the next. While programs use at least half of the names that pages bring, the first miss in a directory is enough.
  *
  * <p>Pages are read at a level that recalls no delegation, so a lookup never waits for a neighbour of its name.
  */
 public final class NamesAhead {
     private static final int DIRECTORIES_MAX = 256;
+
+    /** About so many entries of a page take as long as a round trip. */
+    private static final int ENTRIES_A_ROUND_TRIP = 32;
 
     private final Cache cache;
     private final Remote remote;
@@ -46,6 +49,9 @@ public final class NamesAhead {
         long missesNeeded = 1;
         Moment missed = Moment.NEVER;
 
+        /** For so many more missing names the last page must answer to have paid. */
+        int answersOwed;
+
         @Nullable Listed listed;
 
         @Nullable String cursor;
@@ -62,6 +68,21 @@ public final class NamesAhead {
     public void hit(Node entry) {
         if (entry.inKernel.attributes() == null) {
             addCredit(2);
+        }
+    }
+
+    /** Notes that the cache has answered for a missing name. */
+    public void answeredMissing(Node directory) {
+        Scan scan = scanIfAny(directory);
+        if (scan == null || !scan.lock.tryLock()) {
+            return;
+        }
+        try {
+            if (scan.answersOwed > 0 && --scan.answersOwed == 0) {
+                scan.missesNeeded = 1;
+            }
+        } finally {
+            scan.lock.unlock();
         }
     }
 
@@ -97,6 +118,10 @@ public final class NamesAhead {
         }
     }
 
+    private synchronized @Nullable Scan scanIfAny(Node directory) {
+        return scans.get(directory.inode);
+    }
+
     private synchronized Scan scanOf(Node directory) {
         Scan scan = scans.computeIfAbsent(directory.inode, first -> new Scan());
         if (scans.size() > DIRECTORIES_MAX) {
@@ -126,6 +151,7 @@ public final class NamesAhead {
                             .filter(entry -> cache.child(directory, entry.name()) != null)
                             .count();
                     scan.cursor = page.cursor();
+                    scan.answersOwed = 2 + page.entries().size() / ENTRIES_A_ROUND_TRIP;
                     addCredit(-page.entries().size());
                     cache.listed(directory, scan.listed, page.entries(), page.revision(), page.cursor() == null);
                     return cache.child(directory, name) != null
