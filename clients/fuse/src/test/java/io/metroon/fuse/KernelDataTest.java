@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -315,8 +316,7 @@ class KernelDataTest {
     @Test
     void thePiecesOfAnAppend_landTogether_andThoseOfABrokenOneAtTheClose() {
         AtomicLong length = new AtomicLong(301);
-        WholeAppends joining = new WholeAppends(
-                new Translating.ToFiles<Request, Caller>(files, Request::caller) {}, caller -> length.get());
+        WholeAppends joining = joining(length);
         long handle = open(APPENDS).handle();
         String piece = "a".repeat(300);
         joining.write(Request.of(Machine.ROOT), handle, 0, UTF_8.encode(piece), APPENDS, false);
@@ -328,6 +328,48 @@ class KernelDataTest {
         length.set(0);
         joining.flush(handle, 1);
         assertThat(rest.readString("/f")).endsWith("!" + piece);
+    }
+
+    private WholeAppends joining(AtomicLong length) {
+        return new WholeAppends(
+                new Translating.ToFiles<Request, Caller>(files, Request::caller) {}, caller -> length.get());
+    }
+
+    /** Appends of a mebibyte fill the room for held pieces. */
+    @ParameterizedTest
+    @ValueSource(ints = {600, 1 << 20})
+    void manySplitAppendsAtOnce_areAllStored_andSmallOnesStayWhole(int bytes) {
+        WholeAppends joining = joining(new AtomicLong(bytes));
+        List<Long> handles = IntStream.range(0, 20)
+                .mapToObj(name -> kernel.open(Machine.ROOT, "log" + name, APPENDS | ModelKernel.O_CREAT))
+                .map(Descriptor::handle)
+                .toList();
+        Request request = Request.of(Machine.ROOT);
+
+        handles.forEach(handle -> joining.write(request, handle, 0, ByteBuffer.allocate(300), APPENDS, false));
+        assertThat(rest.stat("/log19").size()).isEqualTo(bytes == 600 ? 0 : 300);
+        for (long handle : handles) {
+            joining.write(request, handle, 300, ByteBuffer.allocate(bytes - 300), APPENDS, false);
+        }
+
+        assertThat(IntStream.range(0, 20)
+                        .mapToLong(name -> rest.stat("/log" + name).size()))
+                .containsOnly((long) bytes);
+        assertThat(handles).noneMatch(joining::hasUnstored);
+    }
+
+    @Test
+    void thePiecesOfABrokenAppend_landBeforeAnUnlock() {
+        AtomicLong length = new AtomicLong(2_000);
+        WholeAppends joining = joining(length);
+        long handle = open(APPENDS).handle();
+        joining.lock(handle, new Lock(7, true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1));
+        joining.write(Request.of(Machine.ROOT), handle, 0, ByteBuffer.allocate(1_000), APPENDS, false);
+        length.set(0);
+
+        joining.lock(handle, new Lock(7, true, LockType.NONE, 0, Long.MAX_VALUE, 1));
+
+        assertThat(rest.stat("/f").size()).isEqualTo(1_000);
     }
 
     private long lookUpAndReplace(String next) {

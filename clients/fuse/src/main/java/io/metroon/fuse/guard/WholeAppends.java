@@ -5,6 +5,7 @@ import io.metroon.fuse.kernel.Errno;
 import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
+import io.metroon.fuse.kernel.Operations.Lock;
 import io.metroon.fuse.plain.FileHandles;
 import io.metroon.fuse.plain.Request;
 import java.nio.ByteBuffer;
@@ -20,16 +21,21 @@ import java.util.function.ToLongFunction;
  */
 public final class WholeAppends extends Forwarding.OfFiles<Request> {
     private static final int RECORD_BYTES_MAX = 1 << 20;
-    private static final int RECORDS_MAX = 16;
+    private static final int HELD_BYTES_MAX = 16 << 20;
     private static final int BUFFERS_MAX = 256;
     private static final int PAGE_BYTES_MIN = 4_096;
 
     private final ToLongFunction<Caller> lengths;
     private final Map<Long, Begun> begun = new ConcurrentHashMap<>();
+    /** The calls for which there was no room. A later piece of one must not be taken for the first of a call. */
+    private final Map<Long, Passing> passing = new ConcurrentHashMap<>();
+
     /** The opens that have lost pieces which the kernel counts as written. */
     private final Map<Long, Errno> failed = new ConcurrentHashMap<>();
 
     private record Begun(Request request, long offset, ByteBuffer bytes, int flags, boolean clearsSetId) {}
+
+    private record Passing(Caller caller, long bytesLeft) {}
 
     /** {@code lengths} tells how many bytes a caller is writing; 0 if that is not known. */
     public WholeAppends(Operations.Files<Request> next, ToLongFunction<Caller> lengths) {
@@ -48,9 +54,15 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
             record = null;
         }
         if (record == null) {
-            long length = mayBeSplit(offset, from.remaining(), flags) ? lengths.applyAsLong(request.caller()) : 0;
-            if (length <= from.remaining() || length > RECORD_BYTES_MAX || begun.size() >= RECORDS_MAX) {
+            int bytes = from.remaining();
+            Passing call = flags == MAPPED_PAGES ? null : passing.remove(handle);
+            boolean goesOn = call != null && call.caller.equals(request.caller()) && bytes <= call.bytesLeft;
+            long length = goesOn ? call.bytesLeft : lengthIfSplit(request, offset, bytes, flags);
+            if (goesOn || length == 0 || heldBytes() + length > HELD_BYTES_MAX) {
                 super.write(request, handle, offset, from, flags, clearsSetId);
+                if (length > bytes) {
+                    passing.put(handle, new Passing(request.caller(), length - bytes));
+                }
                 return;
             }
             record = new Begun(request, offset, ByteBuffer.allocate((int) length), flags, clearsSetId);
@@ -72,6 +84,16 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
             }
             throw refused;
         }
+    }
+
+    /** The length of the call, if more pieces follow and it is short enough to be joined; else 0. */
+    private long lengthIfSplit(Request request, long offset, int bytes, int flags) {
+        long length = mayBeSplit(offset, bytes, flags) ? lengths.applyAsLong(request.caller()) : 0;
+        return length > bytes && length <= RECORD_BYTES_MAX ? length : 0;
+    }
+
+    private long heldBytes() {
+        return begun.values().stream().mapToLong(held -> held.bytes.capacity()).sum();
     }
 
     private static boolean mayBeSplit(long offset, int length, int flags) {
@@ -126,6 +148,17 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
         }
     }
 
+    /** The next holder must find the pieces. If they are lost, the next write or close says so. */
+    @Override
+    public void lock(long handle, Lock lock) {
+        try {
+            sendAbandoned(handle);
+        } catch (ErrnoException lost) {
+            // An unlock must not fail for that.
+        }
+        super.lock(handle, lock);
+    }
+
     @Override
     public void sync(long handle) {
         sendAbandoned(handle);
@@ -138,6 +171,7 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
             Optional.ofNullable(begun.remove(handle)).ifPresent(record -> send(handle, record));
         } finally {
             failed.remove(handle);
+            passing.remove(handle);
             super.release(handle);
         }
     }
