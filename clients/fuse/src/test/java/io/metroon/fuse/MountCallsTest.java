@@ -26,6 +26,7 @@ import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Freshness;
 import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.kernel.Caller;
+import io.metroon.fuse.kernel.ErrnoException;
 import io.metroon.fuse.kernel.Forwarding;
 import io.metroon.fuse.kernel.Operations;
 import io.metroon.fuse.kernel.Operations.Changes;
@@ -585,6 +586,28 @@ class MountCallsTest {
             there.catchUp();
             assertThat(there.kernel.read(reader)).isEqualTo(content);
         }
+    }
+
+    /** The second open finds the file in the disk cache, and so takes no handle at first. */
+    @Test
+    void aCopyOfAnOpenFileThatAnotherMachineHasReplaced_isLeftToTheKernelsReads() {
+        String content = "c".repeat(1 << 20);
+        rest.putContent("/from", content);
+        kernel.readFile(ROOT, "from");
+        Descriptor to = kernel.open(ROOT, "to", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        Descriptor from = kernel.open(ROOT, "from", ModelKernel.O_RDONLY);
+        rest.delete("/from");
+
+        try {
+            here.operations().files().copy(from.handle(), to.handle(), 1 << 20);
+        } catch (ErrnoException refused) {
+            // On a slow machine the open has its handle by now, and the copy succeeds.
+            assertThat(refused).hasMessage("EOPNOTSUPP");
+            kernel.write(to, 0, kernel.read(from));
+        }
+        kernel.close(to);
+
+        assertThat(rest.readString("/to")).isEqualTo(content);
     }
 
     @Test

@@ -567,11 +567,23 @@ public final class FileHandles implements Operations.Files<Request> {
         try {
             return target.copyFrom(source);
         } catch (RefusedException refused) {
-            if (refused.is(ErrorCode.ESTALE)) {
+            if (refused.is(ErrorCode.ESTALE) && !hasLostItsPath(source)) {
                 throw refused; // new writes would land over what another client has written meanwhile
             }
             // The kernel's reads and writes succeed in an older cluster, and otherwise fail with the right error.
             throw Errno.EOPNOTSUPP.exception();
+        }
+    }
+
+    /** An open without a handle is named by its path. It can still be read after another machine has moved or deleted its file. */
+    private static boolean hasLostItsPath(OpenFile file) {
+        try {
+            if (file.handle().isEmpty()) {
+                file.refresh();
+            }
+            return false;
+        } catch (RefusedException refused) {
+            return refused.is(ErrorCode.ESTALE);
         }
     }
 
