@@ -209,8 +209,8 @@ enum Bug {
                 }
 
                 @Override
-                public void read(long handle, long offset, ByteBuffer into) {
-                    super.read(newest, offset, into);
+                public void read(long handle, long offset, ByteBuffer into, boolean direct) {
+                    super.read(newest, offset, into, direct);
                 }
             });
         }

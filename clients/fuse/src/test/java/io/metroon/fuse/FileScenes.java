@@ -168,7 +168,7 @@ record FileScenes(Machine here, Machine there, BlockingMetroonClient rest, Strin
         there.kernel.writeFile(Machine.ROOT, top + "/new", "new");
         there.kernel.rename(Machine.ROOT, top + "/new", file());
         ByteBuffer bytes = ByteBuffer.allocate(size);
-        here.operations().files().read(reader.handle(), 0, bytes);
+        here.operations().files().read(reader.handle(), 0, bytes, false);
         assertThat(bytes.position()).isEqualTo(size);
         here.kernel.close(reader);
     }

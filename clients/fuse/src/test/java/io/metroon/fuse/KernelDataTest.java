@@ -160,10 +160,10 @@ class KernelDataTest {
         kernel.write(file, 0, "abc");
 
         ByteBuffer page = ByteBuffer.allocate(4_096);
-        files.read(file.handle(), 0, page);
+        files.read(file.handle(), 0, page, false);
 
         assertThat(page.position()).isEqualTo(10);
-        assertThatThrownBy(() -> files.read(file.handle(), 100_000, page.clear()))
+        assertThatThrownBy(() -> files.read(file.handle(), 100_000, page.clear(), false))
                 .hasMessage("ESTALE");
     }
 
@@ -274,7 +274,7 @@ class KernelDataTest {
         kernel.close(first);
 
         ByteBuffer into = ByteBuffer.allocate(10);
-        files.read(again, 1 << 20, into);
+        files.read(again, 1 << 20, into, false);
         assertThat(into.position()).isEqualTo(10);
     }
 

@@ -307,9 +307,9 @@ final class ModelKernel implements KernelCache, Host {
     String read(Descriptor file) {
         ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
         try {
-            mount.get().files().read(file.handle, 0, bytes);
+            mount.get().files().read(file.handle, 0, bytes, false);
         } catch (ErrnoException readAhead) {
-            mount.get().files().read(file.handle, 0, bytes.clear());
+            mount.get().files().read(file.handle, 0, bytes.clear(), false);
         }
         return UTF_8.decode(bytes.flip()).toString();
     }

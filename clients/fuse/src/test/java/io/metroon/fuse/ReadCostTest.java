@@ -113,7 +113,7 @@ class ReadCostTest {
         try (Machine here = mount(false)) {
             Cost page = cost(here, () -> {
                 ModelKernel.Descriptor file = here.kernel.open(ROOT, "f", ModelKernel.O_RDONLY);
-                here.operations().files().read(file.handle(), offset, ByteBuffer.allocate(4_096));
+                here.operations().files().read(file.handle(), offset, ByteBuffer.allocate(4_096), false);
                 here.kernel.close(file);
             });
             assertThat(page.bytes).isLessThan(500_000);

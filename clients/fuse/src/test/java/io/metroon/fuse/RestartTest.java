@@ -312,7 +312,7 @@ class RestartTest {
             here.restart(false, () -> rest.putContent(MetroonPath.of("/f"), "short".getBytes(UTF_8)));
 
             // The kernel would pad it with zeros up to the old size.
-            assertThatThrownBy(() -> here.operations().files().read(handle, 0, ByteBuffer.allocate(4_096)))
+            assertThatThrownBy(() -> here.operations().files().read(handle, 0, ByteBuffer.allocate(4_096), false))
                     .hasMessage("ESTALE");
         }
     }
@@ -328,7 +328,8 @@ class RestartTest {
             here.volume.recordOpenFiles();
             here.restart(true, () -> rest.putContent(MetroonPath.of("/f"), "short".getBytes(UTF_8)));
 
-            assertThatThrownBy(() -> here.operations().files().read(file.handle(), 0, ByteBuffer.allocate(4_096)))
+            assertThatThrownBy(
+                            () -> here.operations().files().read(file.handle(), 0, ByteBuffer.allocate(4_096), false))
                     .hasMessage("ESTALE");
         }
     }
@@ -369,7 +370,7 @@ class RestartTest {
 
             // The kernel reads a partly written page only once.
             ByteBuffer page = ByteBuffer.allocate(4_096);
-            here.operations().files().read(file.handle(), 0, page);
+            here.operations().files().read(file.handle(), 0, page, false);
             assertThat(page.position()).isEqualTo(3);
         }
     }

@@ -196,6 +196,20 @@ class PosixMountTest {
             """).lines()).containsExactly("first", "first", "last", "last", "1", "1");
     }
 
+    /** dd sets the flag on its standard input after the open, as InnoDB does. The kernel doesn't repeat such a read. */
+    @Test
+    void aDirectRead_findsTheEndOfAFileThatAnotherMachineHasCut() throws Exception {
+        shared("direct");
+
+        assertThat(mounts.sh("""
+            head -c 1M /dev/zero >second/direct/f
+            stat first/direct/f >/dev/null
+            truncate -s 1000 second/direct/f
+            dd iflag=direct bs=4096 status=none of=direct.out <first/direct/f
+            stat -c %s direct.out
+            """)).isEqualTo("1000\n");
+    }
+
     @Test
     void aQuota_showsInDf_andRefusesWhatExceedsIt() throws Exception {
         cluster.run("quota", "set", "/shared/" + shared("limited"), "--files", "2", "--bytes", "1M");

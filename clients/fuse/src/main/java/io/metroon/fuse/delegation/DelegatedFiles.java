@@ -95,10 +95,10 @@ record DelegatedFiles(
     }
 
     @Override
-    public void read(long handle, long offset, ByteBuffer into) {
+    public void read(long handle, long offset, ByteBuffer into, boolean direct) {
         LocalOpen open = delegations.files.open(handle);
         if (open == null) {
-            ordinary.read(handle, offset, into);
+            ordinary.read(handle, offset, into, direct);
             return;
         }
         try {
@@ -109,7 +109,7 @@ record DelegatedFiles(
             if (failed.errno() != Errno.EACCES && delegations.files.open(handle) != null) {
                 throw failed;
             }
-            ordinary.read(handedOver(handle), offset, into);
+            ordinary.read(handedOver(handle), offset, into, direct);
         }
     }
 

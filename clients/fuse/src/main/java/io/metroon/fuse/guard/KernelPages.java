@@ -101,7 +101,7 @@ public final class KernelPages extends Forwarding<Request> {
         ByteBuffer last = ByteBuffer.allocate(1);
         for (long reader : paged.readers) {
             try {
-                nextFiles.read(reader, size - 1, last);
+                nextFiles.read(reader, size - 1, last, true);
                 break;
             } catch (ErrnoException closedOrFenced) {
                 // Another may work. If none does, nobody can read the new bytes.
@@ -360,23 +360,28 @@ public final class KernelPages extends Forwarding<Request> {
         }
 
         @Override
-        public void read(long handle, long offset, ByteBuffer into) {
+        public void read(long handle, long offset, ByteBuffer into, boolean direct) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
             noteDropped(handle, open);
-            boolean onlyTry = open.padded && kernel.takePartlyWritten(open.node, offset, into.remaining());
-            kernel.reading(open.node, onlyTry, () -> read(open, handle, offset, into, onlyTry));
+            // The flags of the open don't tell, since fcntl(2) can set O_DIRECT.
+            if (direct || !open.padded) {
+                super.read(handle, offset, into, direct);
+                return;
+            }
+            boolean onlyTry = kernel.takePartlyWritten(open.node, offset, into.remaining());
+            kernel.reading(open.node, onlyTry, () -> readPages(open, handle, offset, into, onlyTry));
         }
 
-        private void read(Open open, long handle, long offset, ByteBuffer into, boolean onlyTry) {
+        private void readPages(Open open, long handle, long offset, ByteBuffer into, boolean onlyTry) {
             long queuedSince = periods.requestsQueuedSince();
             Node file = cache.node(open.node);
             long began = cache.clock.nanos();
             long before = file.inKernel.sizeMax();
             boolean undisturbed = onlyTry && !invalidator.hasDrops(file);
             int start = into.position();
-            super.read(handle, offset, into);
+            super.read(handle, offset, into, false);
             long size = offset + into.position() - start;
-            if (open.padded && into.hasRemaining() && size < Math.min(before, file.inKernel.sizeMax())) {
+            if (into.hasRemaining() && size < Math.min(before, file.inKernel.sizeMax())) {
                 if (!onlyTry) {
                     kernel.admit(open.node, queuedSince, began);
                     file.inKernel.showSize(size);

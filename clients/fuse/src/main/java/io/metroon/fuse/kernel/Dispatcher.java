@@ -36,6 +36,7 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
 
     private static final int GETATTR_FH = 1;
     private static final int OPEN_KILL_SUIDGID = 1;
+    private static final int READ_LOCKOWNER = 1 << 1;
     private static final int WRITE_CACHE = 1;
     private static final int WRITE_KILL_SUIDGID = 1 << 2;
     private static final int SETXATTR_ACL_KILL_SGID = 1;
@@ -163,7 +164,11 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
                 entry(in, created.entry());
                 Replies.opened(in, created.opened());
             }
-            case READ -> operations.files().read(in.getLong(), in.getLong(), room(in, in.getInt()));
+            case READ -> {
+                // Only a read that bypasses the pages has an owner.
+                boolean direct = (in.getInt(BODY + 20) & READ_LOCKOWNER) != 0;
+                operations.files().read(in.getLong(), in.getLong(), room(in, in.getInt()), direct);
+            }
             case WRITE -> write(caller, in);
             case COPY_FILE_RANGE, COPY_FILE_RANGE_64 -> copy(header.opcode(), in);
             case LSEEK -> {

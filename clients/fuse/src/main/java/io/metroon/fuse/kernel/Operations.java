@@ -194,8 +194,8 @@ public interface Operations<C> {
         /** For O_TMPFILE: of the name, only its directory counts. */
         Created createNameless(C caller, NewName name, int flags);
 
-        /** Fills the buffer, or reads to the end of the file. */
-        void read(long handle, long offset, ByteBuffer into);
+        /** Fills the buffer, or reads to the end of the file. A {@code direct} read goes to a program, and not into the kernel's pages. */
+        void read(long handle, long offset, ByteBuffer into, boolean direct);
 
         /**
          * Writes all bytes. The buffer is valid during the call.

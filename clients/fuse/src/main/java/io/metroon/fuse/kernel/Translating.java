@@ -109,8 +109,8 @@ public abstract class Translating<C, N> implements Operations<C> {
         }
 
         @Override
-        public void read(long handle, long offset, ByteBuffer into) {
-            next.read(handle, offset, into);
+        public void read(long handle, long offset, ByteBuffer into, boolean direct) {
+            next.read(handle, offset, into, direct);
         }
 
         @Override

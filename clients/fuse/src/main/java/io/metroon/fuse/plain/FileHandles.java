@@ -383,7 +383,7 @@ public final class FileHandles implements Operations.Files<Request> {
     }
 
     @Override
-    public void read(long handle, long offset, ByteBuffer into) {
+    public void read(long handle, long offset, ByteBuffer into, boolean direct) {
         int start = into.position();
         ask(handle(handle), file -> file.read(offset, into.position(start)));
     }

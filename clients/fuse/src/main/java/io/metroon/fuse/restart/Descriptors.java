@@ -514,8 +514,8 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
     }
 
     @Override
-    public void read(long handle, long offset, ByteBuffer into) {
-        super.read(intact(handle).handle, offset, into);
+    public void read(long handle, long offset, ByteBuffer into, boolean direct) {
+        super.read(intact(handle).handle, offset, into, direct);
     }
 
     @Override
