@@ -358,18 +358,23 @@ class KernelDataTest {
         assertThat(handles).noneMatch(joining::hasUnstored);
     }
 
-    @Test
-    void thePiecesOfABrokenAppend_landBeforeAnUnlock() {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void thePiecesOfABrokenAppend_landBeforeTheNextWriteOrUnlock(boolean writes) {
         AtomicLong length = new AtomicLong(2_000);
         WholeAppends joining = joining(length);
         long handle = open(APPENDS).handle();
         joining.lock(handle, new Lock(7, true, LockType.EXCLUSIVE, 0, Long.MAX_VALUE, 1));
         joining.write(Request.of(Machine.ROOT), handle, 0, ByteBuffer.allocate(1_000), APPENDS, false);
-        length.set(0);
+        length.set(writes ? 100 : 0);
 
-        joining.lock(handle, new Lock(7, true, LockType.NONE, 0, Long.MAX_VALUE, 1));
+        if (writes) {
+            joining.write(Request.of(Machine.ROOT), handle, 1_000, ByteBuffer.allocate(100), APPENDS, false);
+        } else {
+            joining.lock(handle, new Lock(7, true, LockType.NONE, 0, Long.MAX_VALUE, 1));
+        }
 
-        assertThat(rest.stat("/f").size()).isEqualTo(1_000);
+        assertThat(rest.stat("/f").size()).isEqualTo(1_000 + length.get());
     }
 
     private long lookUpAndReplace(String next) {

@@ -62,6 +62,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that the model doesn't draw, and what calls cost. */
@@ -214,15 +215,15 @@ class MountCallsTest {
 
     /** After its own change, Linux drops only the size and the times. {@link ModelKernel} would drop all, so the change goes past it. */
     @ParameterizedTest
-    @ValueSource(strings = {"d/log", "d"})
-    void aChmodThatTheAnswerToAnOwnChangeHasBrought_reachesTheKernel(String changed) {
+    @CsvSource({"d/log, 0700", "d, 0700", "d, 02000"})
+    void aChmodThatTheAnswerToAnOwnChangeHasBrought_reachesTheKernel(String changed, int flipped) {
         kernel.mkdir(ROOT, "d");
         Descriptor log = kernel.open(ROOT, "d/log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
         here.catchUp();
-        kernel.stat(ROOT, changed);
+        int mode = (kernel.stat(ROOT, changed).mode() & 0777) ^ flipped;
         here.feed.hold();
         long id = Operations.ROOT
-                + rest.setAttributes("/" + changed, Attributes.NONE.mode(0700)).inode();
+                + rest.setAttributes("/" + changed, Attributes.NONE.mode(mode)).inode();
 
         if (changed.equals("d")) {
             here.operations().remove(ROOT, id, "log".getBytes(UTF_8), false);
@@ -232,7 +233,7 @@ class MountCallsTest {
         }
         here.catchUp();
 
-        assertThat(kernel.stat(ROOT, changed).mode() & 0777).isEqualTo(0700);
+        assertThat(kernel.stat(ROOT, changed).mode() & 07777).isEqualTo(mode);
     }
 
     /** sendfile(2) and mappings end at the kernel's size, and don't ask for a newer one. */

@@ -461,7 +461,8 @@ public final class Cache {
 
     /** Follows an own change after which the kernel drops only size and times. Its answer may have brought another client's change of rights. */
     private void outdateIfRightsDiffer(Node node, Stat before) {
-        if (!Stats.haveSameRights(before, node.stat) && !node.inKernel.agreesWith(node.stat)) {
+        boolean setIdDiffers = ((before.mode() ^ node.stat.mode()) & (Stats.SET_USER | Stats.SET_GROUP)) != 0;
+        if (setIdDiffers || (!Stats.haveSameRights(before, node.stat) && !node.inKernel.agreesWith(node.stat))) {
             outdateNamesIfOwnerDiffers(node, before, node.stat);
             outdated.attributes(node);
         }

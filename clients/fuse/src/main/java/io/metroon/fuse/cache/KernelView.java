@@ -126,7 +126,7 @@ public final class KernelView {
 
     /** Whether the file may have grown without the kernel since its last open. The answer to an own write can bring such a size too. */
     public boolean isOutgrown(long size) {
-        return outgrown || size > sizeMax;
+        return outgrown || size > sizeLikely;
     }
 
     public void outgrow() {

@@ -2,6 +2,7 @@ package io.metroon.fuse.guard;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import com.google.errorprone.annotations.concurrent.GuardedBy;
 import io.metroon.client.EntryType;
 import io.metroon.client.Octets;
 import io.metroon.fuse.cache.Cache;
@@ -22,6 +23,9 @@ import io.metroon.fuse.plain.NamesAhead;
 import io.metroon.fuse.plain.Reason;
 import io.metroon.fuse.plain.Reason.Need;
 import io.metroon.fuse.plain.Reasons;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
@@ -35,6 +39,9 @@ final class CachedNames {
     /** A thread that has made an entry within this time is taken to be filling its directories. */
     private static final long FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+    /** One walk follows at most 40. */
+    private static final int SYMLINKS_MAX = 128;
+
     private final Cache cache;
     private final Reasons reasons;
     private final Host host;
@@ -46,8 +53,11 @@ final class CachedNames {
     /** The last entry that a program has made in the directories with each hash. */
     private final AtomicReferenceArray<@Nullable Made> lastMadeIn = new AtomicReferenceArray<>(64);
 
-    /** When the kernel last got a symlink whose target has a name with each hash. */
-    private final AtomicReferenceArray<@Nullable Moment> lastInTarget = new AtomicReferenceArray<>(4_096);
+    /** The last symlinks that the kernel has got, the newest first. */
+    @GuardedBy("this") private final Deque<Symlink> symlinks = new ArrayDeque<>();
+
+    /** The target is between slashes. */
+    private record Symlink(Caller caller, String target, Moment shown) {}
 
     private record Made(Caller caller, long directory, long nanos) {
         boolean isRecentBy(Caller other, Clock clock) {
@@ -104,7 +114,7 @@ final class CachedNames {
         boolean delegated = !reasons.mustAsk(Need.CURRENT, parent);
         // A look at the system call has its price.
         Intent intent = retry || (delegated && !unknown) ? Intent.USES : host.intent(caller, bytes);
-        if (intent.makesName() && mayBeFromSymlink(name)) {
+        if (intent.makesName() && mayBeFromSymlink(caller, name)) {
             // It is the last name of the program's path, but may also be a directory on the way there.
             intent = Intent.USES;
         }
@@ -153,25 +163,34 @@ final class CachedNames {
     }
 
     /** Notes the answer to a lookup. The kernel keeps no name of a symlink, so each walk through one comes here first. */
-    void found(Entry entry) {
-        Octets target = Stats.type(entry.status().mode()) == EntryType.SYMLINK
-                ? cache.node(entry.node()).stat.target()
-                : null;
-        if (target != null) {
-            Moment now = cache.clock.now();
-            for (String name : new String(target.toBytes(), ISO_8859_1).split("/", -1)) {
-                lastInTarget.set(slot(name), now);
-            }
+    void found(Caller caller, Entry entry) {
+        if (Stats.type(entry.status().mode()) == EntryType.SYMLINK) {
+            Octets target = Objects.requireNonNull(cache.node(entry.node()).stat.target());
+            add(new Symlink(caller, betweenSlashes(target), cache.clock.now()));
         }
     }
 
-    private boolean mayBeFromSymlink(Octets name) {
-        Moment last = lastInTarget.get(slot(new String(name.toBytes(), ISO_8859_1)));
-        return last != null && last.isAfter(cache.clock.nanos() - Cache.WALK_NANOS);
+    private synchronized void add(Symlink symlink) {
+        symlinks.addFirst(symlink);
+        if (symlinks.size() > SYMLINKS_MAX) {
+            symlinks.removeLast();
+        }
     }
 
-    private int slot(String name) {
-        return Math.floorMod(name.hashCode(), lastInTarget.length());
+    private synchronized boolean mayBeFromSymlink(Caller caller, Octets name) {
+        for (Symlink symlink : symlinks) {
+            if (!symlink.shown.isAfter(cache.clock.nanos() - Cache.WALK_NANOS)) {
+                return false;
+            }
+            if (symlink.caller.equals(caller) && symlink.target.contains(betweenSlashes(name))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private static String betweenSlashes(Octets path) {
+        return "/" + new String(path.toBytes(), ISO_8859_1) + "/";
     }
 
     /** Runs a request that makes an entry in a directory. */

@@ -144,7 +144,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         long since = periods.walksUnsureSince();
         try {
             Entry entry = periods.serving(() -> find(caller, parent, bytes, walk.maybeSecond(), since));
-            names.found(entry);
+            names.found(caller, entry);
             if (walk.maybeSecond()) {
                 walks.lookedUp(caller, parent, name, cache.node(entry.node()));
             }

@@ -1,6 +1,5 @@
 package io.metroon.fuse.guard;
 
-import com.sun.jna.Platform;
 import io.metroon.client.Listing;
 import io.metroon.client.Stat;
 import io.metroon.fuse.cache.Cache;
@@ -42,8 +41,6 @@ import org.jspecify.annotations.Nullable;
  * <p>A drop waits for running reads, so no lock of the mount is held here.
  */
 public final class KernelPages extends Forwarding<Request> {
-    private static final int O_DIRECT = Platform.isARM() ? 0200000 : Platform.isPPC() ? 0400000 : 040000;
-
     private final Cache cache;
     private final ShortReads kernel;
     private final GracePeriods periods;
@@ -60,7 +57,7 @@ public final class KernelPages extends Forwarding<Request> {
     /** An open file. The kernel knows a size of at least {@code end}, and has no padding before that. */
     private record Paged(int opens, AtomicLong end, Set<Long> readers) {}
 
-    private record Open(long node, boolean writes, boolean direct, boolean padded) {}
+    private record Open(long node, boolean writes, boolean direct) {}
 
     /** {@code lostPages} gets each file whose mapped pages were refused: the kernel takes them for clean, and munmap(2) succeeds. */
     public KernelPages(
@@ -342,13 +339,7 @@ public final class KernelPages extends Forwarding<Request> {
         }
 
         private void add(long node, Opened opened, int flags, long size) {
-            byHandle.put(
-                    opened.handle(),
-                    new Open(
-                            node,
-                            (flags & FileHandles.O_ACCMODE) != 0,
-                            opened.direct(),
-                            !opened.direct() && (flags & O_DIRECT) == 0));
+            byHandle.put(opened.handle(), new Open(node, (flags & FileHandles.O_ACCMODE) != 0, opened.direct()));
             Paged paged = byNode.merge(
                     node,
                     new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet()),
@@ -363,8 +354,9 @@ public final class KernelPages extends Forwarding<Request> {
         public void read(long handle, long offset, ByteBuffer into, boolean direct) {
             Open open = Optional.ofNullable(byHandle.get(handle)).orElseThrow(Errno.EBADF::exception);
             noteDropped(handle, open);
-            // The flags of the open don't tell, since fcntl(2) can set O_DIRECT.
-            if (direct || !open.padded) {
+            // O_DIRECT at the open doesn't tell: fcntl(2) can change it, and the kernel completes a short direct read
+            // through the pages.
+            if (direct || open.direct) {
                 super.read(handle, offset, into, direct);
                 return;
             }
@@ -461,7 +453,7 @@ public final class KernelPages extends Forwarding<Request> {
                     }
                     throw refused;
                 }
-                if (flags != MAPPED_PAGES && open.padded) {
+                if (flags != MAPPED_PAGES) {
                     kernel.written(open.node, offset, written);
                 }
                 shown(open.node, written);

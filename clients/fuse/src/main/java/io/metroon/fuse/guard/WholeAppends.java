@@ -35,7 +35,7 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
 
     private record Begun(Request request, long offset, ByteBuffer bytes, int flags, boolean clearsSetId) {}
 
-    private record Passing(Caller caller, long bytesLeft) {}
+    private record Passing(Caller caller, long length, long bytesLeft) {}
 
     /** {@code lengths} tells how many bytes a caller is writing; 0 if that is not known. */
     public WholeAppends(Operations.Files<Request> next, ToLongFunction<Caller> lengths) {
@@ -46,23 +46,26 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
     @Override
     public void write(Request request, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
         requireNoLoss(handle);
-        Begun record = flags == MAPPED_PAGES ? null : begun.remove(handle);
-        if (record != null
-                && !(record.request.caller().equals(request.caller())
-                        && from.remaining() <= record.bytes.remaining())) {
+        if (flags == MAPPED_PAGES) {
+            super.write(request, handle, offset, from, flags, clearsSetId);
+            return;
+        }
+        Caller caller = request.caller();
+        int bytes = from.remaining();
+        Begun record = begun.remove(handle);
+        if (record != null && !goesOn(record, caller, bytes)) {
             send(handle, record);
             record = null;
         }
         if (record == null) {
-            int bytes = from.remaining();
-            Passing call = flags == MAPPED_PAGES ? null : passing.remove(handle);
-            boolean goesOn = call != null && call.caller.equals(request.caller()) && bytes <= call.bytesLeft;
-            long length = goesOn ? call.bytesLeft : lengthIfSplit(request, offset, bytes, flags);
-            if (goesOn || length == 0 || heldBytes() + length > HELD_BYTES_MAX) {
-                super.write(request, handle, offset, from, flags, clearsSetId);
-                if (length > bytes) {
-                    passing.put(handle, new Passing(request.caller(), length - bytes));
-                }
+            Passing call = passing.remove(handle);
+            if (call != null && call.caller.equals(caller) && isRunning(call)) {
+                pass(call, request, handle, offset, from, flags, clearsSetId);
+                return;
+            }
+            long length = lengthIfSplit(caller, offset, bytes, flags);
+            if (length == 0 || heldBytes() + length > HELD_BYTES_MAX) {
+                pass(new Passing(caller, length, length), request, handle, offset, from, flags, clearsSetId);
                 return;
             }
             record = new Begun(request, offset, ByteBuffer.allocate((int) length), flags, clearsSetId);
@@ -86,9 +89,32 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
         }
     }
 
+    private void pass(
+            Passing call, Request request, long handle, long offset, ByteBuffer from, int flags, boolean clearsSetId) {
+        long left = call.bytesLeft - from.remaining();
+        super.write(request, handle, offset, from, flags, clearsSetId);
+        if (left > 0) {
+            passing.put(handle, new Passing(call.caller, call.length, left));
+        }
+    }
+
+    /** Whether a piece is of the same call. A shorter one may be the next write after a call that has ended early. */
+    private boolean goesOn(Begun record, Caller caller, int bytes) {
+        int left = record.bytes.remaining();
+        return record.request.caller().equals(caller) && (bytes == left || (bytes < left && isRunning(record)));
+    }
+
+    private boolean isRunning(Begun record) {
+        return lengths.applyAsLong(record.request.caller()) == record.bytes.capacity();
+    }
+
+    private boolean isRunning(Passing call) {
+        return lengths.applyAsLong(call.caller) == call.length;
+    }
+
     /** The length of the call, if more pieces follow and it is short enough to be joined; else 0. */
-    private long lengthIfSplit(Request request, long offset, int bytes, int flags) {
-        long length = mayBeSplit(offset, bytes, flags) ? lengths.applyAsLong(request.caller()) : 0;
+    private long lengthIfSplit(Caller caller, long offset, int bytes, int flags) {
+        long length = mayBeSplit(offset, bytes, flags) ? lengths.applyAsLong(caller) : 0;
         return length > bytes && length <= RECORD_BYTES_MAX ? length : 0;
     }
 
@@ -113,9 +139,7 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
     /** A call ends early at a bad address or a limit of the file's size. */
     private void sendAbandoned(long handle) {
         Begun record = begun.get(handle);
-        if (record != null
-                && lengths.applyAsLong(record.request.caller()) != record.bytes.capacity()
-                && begun.remove(handle, record)) {
+        if (record != null && !isRunning(record) && begun.remove(handle, record)) {
             send(handle, record);
         }
         requireNoLoss(handle);
@@ -129,7 +153,8 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
     /** Sends the pieces of calls that have ended, and returns whether no others are left. */
     public boolean settle() {
         begun.keySet().forEach(this::sendAbandoned);
-        return begun.isEmpty();
+        passing.values().removeIf(call -> !isRunning(call));
+        return begun.isEmpty() && passing.isEmpty();
     }
 
     private void requireNoLoss(long handle) {

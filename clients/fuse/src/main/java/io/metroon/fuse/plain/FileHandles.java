@@ -564,10 +564,11 @@ public final class FileHandles implements Operations.Files<Request> {
     }
 
     private static long share(OpenFile source, OpenFile target) {
+        MetroonPath named = source.handle().isEmpty() ? source.path() : null;
         try {
             return target.copyFrom(source);
         } catch (RefusedException refused) {
-            if (refused.is(ErrorCode.ESTALE) && !hasLostItsPath(source)) {
+            if (refused.is(ErrorCode.ESTALE) && (named == null || isStillAt(named, source))) {
                 throw refused; // new writes would land over what another client has written meanwhile
             }
             // The kernel's reads and writes succeed in an older cluster, and otherwise fail with the right error.
@@ -576,14 +577,12 @@ public final class FileHandles implements Operations.Files<Request> {
     }
 
     /** An open without a handle is named by its path. It can still be read after another machine has moved or deleted its file. */
-    private static boolean hasLostItsPath(OpenFile file) {
+    private static boolean isStillAt(MetroonPath named, OpenFile file) {
         try {
-            if (file.handle().isEmpty()) {
-                file.refresh();
-            }
-            return false;
+            file.refresh();
+            return file.path().equals(named);
         } catch (RefusedException refused) {
-            return refused.is(ErrorCode.ESTALE);
+            return !refused.is(ErrorCode.ESTALE);
         }
     }
 

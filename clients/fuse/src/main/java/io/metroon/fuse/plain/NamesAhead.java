@@ -49,7 +49,7 @@ public final class NamesAhead {
         long missesNeeded = 1;
         Moment missed = Moment.NEVER;
 
-        /** For so many more missing names the last page must answer to have paid. */
+        /** For so many more missing names the pages of the last listing must answer to have paid. */
         int answersOwed;
 
         @Nullable Listed listed;
@@ -151,7 +151,9 @@ public final class NamesAhead {
                             .filter(entry -> cache.child(directory, entry.name()) != null)
                             .count();
                     scan.cursor = page.cursor();
-                    scan.answersOwed = 2 + page.entries().size() / ENTRIES_A_ROUND_TRIP;
+                    scan.answersOwed = (cursor == null ? 0 : scan.answersOwed)
+                            + 2
+                            + page.entries().size() / ENTRIES_A_ROUND_TRIP;
                     addCredit(-page.entries().size());
                     cache.listed(directory, scan.listed, page.entries(), page.revision(), page.cursor() == null);
                     return cache.child(directory, name) != null
