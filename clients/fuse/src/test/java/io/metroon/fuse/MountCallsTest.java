@@ -14,9 +14,11 @@ import io.metroon.client.BlockingMetroonClient;
 import io.metroon.client.EntryType;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
+import io.metroon.client.Operation;
 import io.metroon.client.PosixAcl;
 import io.metroon.client.Quota;
 import io.metroon.client.RangeLock;
+import io.metroon.client.Versions;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.DiskCache;
 import io.metroon.files.OpenFiles;
@@ -51,6 +53,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
@@ -843,6 +846,81 @@ class MountCallsTest {
 
             assertThat(here.client.requestsSent() - sent).as("round %d", round).isEqualTo(20);
         }
+    }
+
+    /** It waits five seconds for the feed. */
+    @Tag("full")
+    @Test
+    void aTruncationByPath_leavesAnOpenFileThatHasMovedAway_whileTheFeedHangs() {
+        Descriptor writer = kernel.open(ROOT, "log", ModelKernel.O_WRONLY | ModelKernel.O_CREAT);
+        kernel.write(writer, 0, "keep");
+        kernel.stat(ROOT, "log");
+        here.catchUp();
+        here.feed.hold();
+        rest.rename("/log", "/log.1");
+        rest.putContent("/log", "new");
+
+        kernel.truncate(ROOT, "log", 0);
+
+        assertThat(List.of(rest.readString("/log.1"), rest.readString("/log"))).containsExactly("keep", "");
+    }
+
+    /** The event of a new link doesn't bring the file's number of links. */
+    @Test
+    void anUnlinkInAWorkingDirectory_leavesTheSameFileInATreeThatHasTakenItsPlace() {
+        kernel.mkdir(ROOT, "d");
+        kernel.writeFile(ROOT, "d/f", "text");
+        kernel.chdir(ROOT, "d");
+        rest.createDirectory("/new");
+        rest.link("/d/f", "/new/f");
+        here.catchUp();
+        here.feed.hold();
+        rest.rename("/d", "/old");
+        rest.rename("/new", "/d");
+
+        assertThat(here.outcome(Forwarding.returning(() -> kernel.remove(ROOT, "f", false)), here.feed::release))
+                .doesNotStartWith("E");
+
+        assertThat(List.of(rest.exists("/d/f"), rest.exists("/old/f"))).containsExactly(true, false);
+    }
+
+    /** A user can get there by a bind mount or a descriptor. */
+    @Test
+    void anOwnChangeOfAnAcl_leavesUsersBelowADirectoryThatTheyCannotSearch() {
+        List.of("top", "top/shared").forEach(directory -> kernel.mkdir(ROOT, directory));
+        kernel.chmod(ROOT, "top/shared", 0777);
+        kernel.chmod(ROOT, "top", 0700);
+        kernel.chdir(ROOT, "top/shared");
+        kernel.writeFile(NOBODY, "before", "text");
+        long top = Operations.ROOT + rest.stat("/top").inode();
+        byte[] list = PosixAcl.ofMode(0740).linux((isUser, name) -> OptionalInt.empty(), unknown -> {});
+
+        here.operations().xattrs().set(ROOT, top, PosixAcl.Use.ACCESS.inLinux.getBytes(UTF_8), list, 0, false);
+        here.operations().status(ROOT, top);
+        kernel.writeFile(NOBODY, "after", "text");
+
+        assertThat(rest.exists("/top/shared/after")).isTrue();
+    }
+
+    /** The flag 4 asks for a whiteout, as overlayfs does. */
+    @Tag("full")
+    @ParameterizedTest
+    @ValueSource(ints = {0, 4})
+    void aDirectoryThatIsTooLargeToMoveWithItsVersions_isLeftToBeCopied(int flags) {
+        rest.createDirectory("/v");
+        rest.createDirectory("/v/large");
+        for (int first = 0; first <= 5_000; first += 500) {
+            rest.batch(IntStream.range(first, first + 500)
+                    .<Operation>mapToObj(name -> Operation.Create.file(MetroonPath.of("/v/large/" + name)))
+                    .toList());
+        }
+        rest.versions().set(MetroonPath.of("/v"), Versions.Settings.of(Versions.State.ENABLED));
+        kernel.stat(ROOT, "v/large");
+        long parent = Operations.ROOT + rest.stat("/v").inode();
+
+        assertThatThrownBy(() -> here.operations()
+                        .rename(ROOT, parent, "large".getBytes(UTF_8), parent, "moved".getBytes(UTF_8), flags))
+                .hasMessage("EXDEV");
     }
 
     @Test

@@ -219,6 +219,11 @@ public record FileSystem(
         return !node.stat.isDirectory() && node.stat.nlink() != 1;
     }
 
+    /** The event of another client's link only outdates the attributes. */
+    private boolean mayHaveSeveralNames(Node node) {
+        return hasSeveralNames(node) || (!node.stat.isDirectory() && !cache.isFresh(node));
+    }
+
     /** A path has one anchor. Here it confirms the directory, and a condition confirms the file. False if that is not met. */
     private boolean removeIfUnchanged(Guard guard, Node parent, Octets name, Node file) {
         return removing(
@@ -262,7 +267,7 @@ public record FileSystem(
     /** Tries a change of the entry that has a name. If that returns false, finds out which entry has the name now, and tries again. */
     private void withEntry(Guard guard, Node directory, Octets name, Predicate<Node> change) {
         Node known = cache.child(directory, name);
-        if (known != null && !hasSeveralNames(known) && change.test(known)) {
+        if (known != null && !mayHaveSeveralNames(known) && change.test(known)) {
             return;
         }
         for (int i = 0; i < REPLACEMENTS_MAX; i++) {
@@ -340,9 +345,9 @@ public record FileSystem(
                 paths -> remote.gates.renaming(() -> unlessReplaced(paths.get(0), source, node, entry -> {
                     Ticket ticket = cache.ticket();
                     Operation rename = new Operation.Rename(entry, paths.get(1).resolve(target), mode);
-                    Outcome.Done done = whiteout == null
-                            ? renameOrLetCopy(rename)
-                            : withWhiteout(rename, paths.get(0).resolve(source), whiteout);
+                    Outcome.Done done = renameOrLetCopy(() -> whiteout == null
+                            ? remote.client.execute(rename)
+                            : withWhiteout(rename, paths.get(0).resolve(source), whiteout));
                     cache.renamed(
                             from,
                             source,
@@ -368,9 +373,9 @@ public record FileSystem(
     }
 
     /** Where versions are kept, a large directory can't move in one step. After EXDEV, programs move it file by file. */
-    private Outcome.Done renameOrLetCopy(Operation rename) {
+    private static Outcome.Done renameOrLetCopy(Supplier<Outcome.Done> rename) {
         try {
-            return remote.client.execute(rename);
+            return rename.get();
         } catch (RefusedException refused) {
             throw refused.is(ErrorCode.E2BIG) ? Errno.EXDEV.exception() : refused;
         }

@@ -2,6 +2,7 @@ package io.metroon.fuse.plain;
 
 import io.metroon.client.Attributes;
 import io.metroon.client.EntryType;
+import io.metroon.client.MetroonPath;
 import io.metroon.client.Operation;
 import io.metroon.client.Precondition;
 import io.metroon.client.RefusedException;
@@ -203,7 +204,7 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
     Stat set(Guard guard, Node node, Attributes wanted) {
         return remote.changing(() -> {
             Ticket ticket = cache.ticket();
-            Stat stat = remote.atFile(guard, node, path -> {
+            Function<MetroonPath, Stat> change = path -> {
                 if (node.stat.type() != EntryType.FILE) {
                     return remote.client
                             .execute(new Operation.SetAttributes(path, false, wanted, Precondition.NONE))
@@ -211,7 +212,11 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
                 }
                 keepReaders(node, wanted);
                 return remote.files.setAttributes(node.inode, path, wanted);
-            });
+            };
+            // ftruncate(2) doesn't come here. Through the handle, truncate(2) would cut a file that has left its path.
+            Stat stat = wanted.size() == null || cache.isGone(node)
+                    ? remote.atFile(guard, node, change)
+                    : remote.at(guard, node, change);
             cache.learn(node, stat, ticket);
             return stat;
         });
