@@ -18,6 +18,7 @@ import io.metroon.client.Operation;
 import io.metroon.client.PosixAcl;
 import io.metroon.client.Quota;
 import io.metroon.client.RangeLock;
+import io.metroon.client.Stat;
 import io.metroon.client.Versions;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.files.DiskCache;
@@ -26,6 +27,7 @@ import io.metroon.files.OpenOptions;
 import io.metroon.fuse.ModelKernel.Descriptor;
 import io.metroon.fuse.cache.Cache;
 import io.metroon.fuse.cache.Freshness;
+import io.metroon.fuse.cache.Stats;
 import io.metroon.fuse.guard.GracePeriods;
 import io.metroon.fuse.kernel.Caller;
 import io.metroon.fuse.kernel.ErrnoException;
@@ -900,6 +902,24 @@ class MountCallsTest {
         kernel.writeFile(NOBODY, "after", "text");
 
         assertThat(rest.exists("/top/shared/after")).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+        0700 | 0740 | user::rwx,user:ada:r--,group::---,mask::r--,other::--- | true
+        0750 | 0770 | user::rwx,user:ada:rwx,group::r-x,mask::rwx,other::--- | true
+        0755 | 0755 | user::rwx,user:ada:r--,group::r-x,mask::r-x,other::r-x | false
+        0750 | 0750 | user::rwx,user:ada:r-x,group::---,mask::r-x,other::--- | false
+        0755 | 0750 | user::rwx,user:ada:r-x,group::r-x,mask::r-x,other::--- | false
+        """)
+    void anAcl_takesNoRight_ifEachEntryHasWhatItsUsersHad(int before, int after, String list, boolean takesNone) {
+        rest.createDirectory("/d");
+        Stat old = rest.setAttributes("/d", Attributes.NONE.mode(before));
+        Stat now = rest.setAttributes(
+                "/d", Attributes.NONE.xattr(PosixAcl.Use.ACCESS.inNamespace, Octets.of(list.replace(',', '\n'))));
+
+        assertThat(now.mode()).isEqualTo(after);
+        assertThat(Stats.takesNoRight(old, now)).isEqualTo(takesNone);
     }
 
     /** The flag 4 asks for a whiteout, as overlayfs does. */

@@ -8,9 +8,11 @@ import io.metroon.client.PosixAcl;
 import io.metroon.client.Stat;
 import io.metroon.fuse.kernel.Errno;
 import java.time.Instant;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Attributes as the cache keeps them, and their types and device numbers as Linux writes them. */
@@ -77,6 +79,35 @@ public final class Stats {
         return haveSamePermissions(one, other)
                 && one.owner().equals(other.owner())
                 && one.group().equals(other.group());
+    }
+
+    /** Whether everybody keeps all rights, whatever their groups. */
+    public static boolean takesNoRight(Stat before, Stat after) {
+        if (!before.owner().equals(after.owner())
+                || !before.group().equals(after.group())
+                || ((before.mode() ^ after.mode()) & STICKY) != 0
+                || (before.mode() & ~after.mode() & 0777) != 0) {
+            return false;
+        }
+        // The mode has the mask. A new entry takes the place of what its user or group had by the others.
+        int mask = after.mode() >> 3 & 7;
+        int byOthers = (before.mode() >> 3 | before.mode()) & 7;
+        Map<List<Object>, Integer> old = rightsByEntry(before);
+        Map<List<Object>, Integer> now = rightsByEntry(after);
+        return now.keySet().containsAll(old.keySet())
+                && now.entrySet().stream()
+                        .allMatch(entry -> old.containsKey(entry.getKey())
+                                ? (old.get(entry.getKey()) & ~entry.getValue()) == 0
+                                : (byOthers & ~(entry.getValue() & mask)) == 0);
+    }
+
+    private static Map<List<Object>, Integer> rightsByEntry(Stat stat) {
+        return PosixAcl.of(stat, PosixAcl.Use.ACCESS).orElseGet(() -> PosixAcl.ofMode(stat.mode())).entries().stream()
+                .filter(entry -> entry.tag() != PosixAcl.Tag.MASK)
+                .collect(Collectors.toMap(
+                        entry -> List.of(entry.tag(), entry.name()),
+                        PosixAcl.Entry::rights,
+                        (one, other) -> one & other));
     }
 
     /** Compares the modes without set-ID bits, and the access control lists. */

@@ -39,7 +39,7 @@ final class CachedNames {
     /** A thread that has made an entry within this time is taken to be filling its directories. */
     private static final long FILLING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
-    /** One walk follows at most 40. */
+    /** Of all threads. One that is pushed out before its walk has ended counts as a symlink outside the mount. */
     private static final int SYMLINKS_MAX = 128;
 
     private final Cache cache;

@@ -59,7 +59,7 @@ public final class WholeAppends extends Forwarding.OfFiles<Request> {
         }
         if (record == null) {
             Passing call = passing.remove(handle);
-            if (call != null && call.caller.equals(caller) && isRunning(call)) {
+            if (call != null && call.caller.equals(caller) && bytes <= call.bytesLeft && isRunning(call)) {
                 pass(call, request, handle, offset, from, flags, clearsSetId);
                 return;
             }

@@ -118,24 +118,18 @@ public record ExtendedAttributes(Cache cache, Remote remote, Inodes inodes, Reas
         }
     }
 
-    /** No reply shows the kernel the rights that its own list gives. They must not count as another client's change, which it could have missed. */
+    /**
+     * No reply shows the kernel the rights that its own list gives, so they count as a change that it may have missed, and are checked again for
+     * all paths below. That is needed only if somebody loses a right.
+     */
     private void change(Guard guard, Node node, String stored, Function<Stat, Attributes> change, Basis basis) {
         Stat before = node.stat;
         boolean wasShown = node.inKernel.agreesWith(before);
         setter.accept(guard, node, change, basis);
         Stat after = node.stat;
-        if (stored.equals(Use.ACCESS.inNamespace) && wasShown && differsOnlyBy(change.apply(before), before, after)) {
+        if (stored.equals(Use.ACCESS.inNamespace) && wasShown && Stats.takesNoRight(before, after)) {
             node.inKernel.listSet(after);
         }
-    }
-
-    /** The answer can bring the changes of other clients too. A new list replaces their permission bits, and a removal doesn't. */
-    private static boolean differsOnlyBy(Attributes change, Stat before, Stat after) {
-        int kept = change.mode() == null ? Stats.STICKY : Stats.STICKY | 0777;
-        int mode = change.mode() == null ? before.mode() : change.mode();
-        return before.owner().equals(after.owner())
-                && before.group().equals(after.group())
-                && ((mode ^ after.mode()) & kept) == 0;
     }
 
     /** No request follows if it is missing, so the cache alone can't say that. */

@@ -194,10 +194,13 @@ public record FileSystem(
 
         Guard guard = request.guard();
         Node known = cache.child(parent, name);
-        if (!isDirectory && known != null && hasSeveralNames(known) && removeIfUnchanged(guard, parent, name, known)) {
+        if (!isDirectory
+                && known != null
+                && mayHaveSeveralNames(known)
+                && removeIfUnchanged(guard, parent, name, known)) {
             return;
         }
-        withEntry(guard, parent, name, node -> {
+        withEntry(guard, parent, name, false, node -> {
             if (node.stat.isDirectory() != isDirectory) {
                 throw (isDirectory ? Errno.ENOTDIR : Errno.EISDIR).exception();
             }
@@ -214,14 +217,9 @@ public record FileSystem(
         });
     }
 
-    /** The inode of such a file doesn't confirm its directory. */
-    private static boolean hasSeveralNames(Node node) {
-        return !node.stat.isDirectory() && node.stat.nlink() != 1;
-    }
-
-    /** The event of another client's link only outdates the attributes. */
+    /** The inode of such a file doesn't confirm its directory. The event of another client's link only outdates the attributes. */
     private boolean mayHaveSeveralNames(Node node) {
-        return hasSeveralNames(node) || (!node.stat.isDirectory() && !cache.isFresh(node));
+        return !node.stat.isDirectory() && (node.stat.nlink() != 1 || !cache.isFresh(node));
     }
 
     /** A path has one anchor. Here it confirms the directory, and a condition confirms the file. False if that is not met. */
@@ -264,10 +262,15 @@ public record FileSystem(
         return index < outcomes.size() && outcomes.get(index) instanceof Outcome.Done done ? done.entry() : null;
     }
 
-    /** Tries a change of the entry that has a name. If that returns false, finds out which entry has the name now, and tries again. */
-    private void withEntry(Guard guard, Node directory, Octets name, Predicate<Node> change) {
+    /**
+     * Tries a change of the entry that has a name. If that returns false, finds out which entry has the name now, and tries again.
+     *
+     * @param confirmsDirectory whether another path of the change does that
+     */
+    private void withEntry(
+            Guard guard, Node directory, Octets name, boolean confirmsDirectory, Predicate<Node> change) {
         Node known = cache.child(directory, name);
-        if (known != null && !mayHaveSeveralNames(known) && change.test(known)) {
+        if (known != null && (confirmsDirectory || !mayHaveSeveralNames(known)) && change.test(known)) {
             return;
         }
         for (int i = 0; i < REPLACEMENTS_MAX; i++) {
@@ -361,6 +364,7 @@ public record FileSystem(
                 request.guard(),
                 from,
                 source,
+                directory == toDirectory,
                 node -> removing(
                         request.guard(),
                         mode == RenameMode.REPLACE ? cache.child(to, target) : null,

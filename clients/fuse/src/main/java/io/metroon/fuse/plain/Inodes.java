@@ -213,8 +213,8 @@ public record Inodes(Cache cache, Remote remote, Owners owners) {
                 keepReaders(node, wanted);
                 return remote.files.setAttributes(node.inode, path, wanted);
             };
-            // ftruncate(2) doesn't come here. Through the handle, truncate(2) would cut a file that has left its path.
-            Stat stat = wanted.size() == null || cache.isGone(node)
+            // Through the handle, truncate(2) would cut a file that has left a path which the kernel has cached.
+            Stat stat = wanted.size() == null || cache.isGone(node) || !cache.isPlaced(node)
                     ? remote.atFile(guard, node, change)
                     : remote.at(guard, node, change);
             cache.learn(node, stat, ticket);
