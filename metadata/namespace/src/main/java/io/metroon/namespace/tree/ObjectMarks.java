@@ -17,9 +17,12 @@ record ObjectMarks(Tree tree) {
      * The extended attributes that a request sets, with the marks that follow from it.
      *
      * @param set what {@link OwnerRules} has made of the wanted attributes
+     * @param written whether the request changes the content
      */
-    Map<String, Setting> after(Inode file, Attributes wanted, Attributes set) {
-        boolean setsRights = wanted.mode() != null || wanted.xattrs().containsKey(Acl.ACCESS);
+    Map<String, Setting> after(Inode file, Attributes wanted, Attributes set, boolean written) {
+        // Mounts repeat the mode with the writes of a delegation.
+        boolean setsMode = wanted.mode() != null && !(written && tree.isStamped() && wanted.mode() == file.mode());
+        boolean setsRights = setsMode || wanted.xattrs().containsKey(Acl.ACCESS);
         if (!file.hasXattrs() || !setsRights || !tree.has(Feature.CLOSED_OBJECTS)) {
             return set.xattrs();
         }

@@ -175,7 +175,7 @@ public record OwnerRules(Tree tree) {
         }
         Attributes set = inStep(path, inode.type(), inode.mode(), Acl.of(tree, inode, Acl.ACCESS), wanted);
         Integer mode = permissions.caller() == null ? set.mode() : modeAfter(permissions, inode, set, written);
-        return with(set, mode, set.owner(), set.group(), new ObjectMarks(tree).after(inode, wanted, set));
+        return with(set, mode, set.owner(), set.group(), new ObjectMarks(tree).after(inode, wanted, set, written));
     }
 
     private static void requireSettable(

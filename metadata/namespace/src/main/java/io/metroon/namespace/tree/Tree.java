@@ -179,6 +179,11 @@ public final class Tree extends TreeView {
         return stampMillis;
     }
 
+    /** Whether the holder of a delegation has already answered the current change. */
+    boolean isStamped() {
+        return isStamped;
+    }
+
     @Override
     public Overlay overlay() {
         return overlay.get();

@@ -316,6 +316,33 @@ class ObjectsAndRestoresTest {
                 .noneMatch(found -> String.valueOf(found.to()).endsWith("d/e"));
     }
 
+    /** A mount sends the mode with each write of its journal. */
+    @Test
+    void aWriteInADelegation_publishesNothing_andAChmodThereDoes() {
+        tester.must(directory("/b"), directory("/b/d"), configure(ObjectSetting.Kind.POLICY, ALL));
+        tester.must(Tester.content("/b/d/f", "old"), take("/b", "s"), chmod("/b/d/f", 0600));
+        tester.must(new Command.Snapshot(new SnapshotChange.Rollback(BUCKET, Name.of("s"), Name.of("kept"))));
+        tester.reclaim();
+        FilePath file = path("/b/d/f");
+        Attributes same = ((Command.SetAttributes) chmod("/b/d/f", 0644)).attributes();
+
+        for (Command write : List.of(
+                new Command.Write(file, 3, new Command.Data.Bytes(bytes("more")), same, Condition.NONE),
+                new Command.PutContent(file, bytes("new"), same, Condition.NONE))) {
+            assertThat(isPublicAfterDelegated(write)).isFalse();
+        }
+        assertThat(isPublicAfterDelegated(chmod("/b/d/f", 0644))).isTrue();
+    }
+
+    private boolean isPublicAfterDelegated(Command change) {
+        long lease = ((Reply.Leases) tester.run(Tester.delegate("/b/d")))
+                .leases()
+                .get(0)
+                .id();
+        tester.must(Tester.stamped(lease, 0, 0, change), new Command.Lease(new LeaseChange.End(lease)));
+        return Objects.requireNonNull(look().get("d/f")).isPublic();
+    }
+
     @Test
     void aBucketThatMovesBack_hasNoSettings() {
         tester.must(
