@@ -70,9 +70,12 @@ record HttpReply(
         return reply.body().problem().code() == null && !reply.json().has("RemoteException") && !CopyHttp.hasCode(this);
     }
 
-    /** Whether the server guarantees that nothing changed: it is overloaded or has no quorum. WebHDFS says so with 403. */
+    /** Whether the server guarantees that nothing changed: it is overloaded, has no quorum, or has given up on a stalled body. WebHDFS says so with 403. */
     boolean nothingHappened() {
-        return isOwn503() || status == 429 || (status == 403 && retryAfterMillis >= 0 && WebHdfs.isStandby(this));
+        return isOwn503()
+                || status == 408
+                || status == 429
+                || (status == 403 && retryAfterMillis >= 0 && WebHdfs.isStandby(this));
     }
 
     /** A proxy may also answer 503 when it has lost the reply to a change, as Envoy does. It names neither a pause nor a code. */

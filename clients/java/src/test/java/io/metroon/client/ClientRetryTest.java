@@ -386,7 +386,7 @@ class ClientRetryTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"507, ENOSPC", "401, EAUTH", "403, EACCES", "404, ENOSYS", "408, EPROTO", "404, ''", "302, ''"})
+    @CsvSource({"507, ENOSPC", "401, EAUTH", "403, EACCES", "404, ENOSYS", "400, EPROTO", "404, ''", "302, ''"})
     void aRefusalBeforeTheKeyIsLookedAt_leavesAnEarlierAttemptUnknown(int status, String code) {
         try (LoopbackCluster one = LoopbackCluster.start(1);
                 MetroonClient client = client(one.endpoints()).build()) {
@@ -396,6 +396,20 @@ class ClientRetryTest {
                     .isInstanceOf(OutcomeUnknownException.class);
             assertThat(one.effects()).isEqualTo(1);
             assertThat(one.node(1).requests()).hasSizeLessThanOrEqualTo(3);
+        }
+    }
+
+    /** A node gives up on the body of a client that is paused or suspended. */
+    @ParameterizedTest
+    @ValueSource(ints = {10, 100_000})
+    void aRequestWhoseBodyHasStalled_isSentAgain(int bytes) {
+        try (LoopbackCluster one = LoopbackCluster.start(1);
+                MetroonClient client = client(one.endpoints()).build()) {
+            one.node(1).refuse(1, 408, "EPROTO");
+
+            assertThat(client.blocking().putContent("/f", new byte[bytes]).size())
+                    .isEqualTo(bytes);
+            assertThat(one.effects()).isEqualTo(1);
         }
     }
 
