@@ -55,9 +55,11 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                                 || refused.is(ErrorCode.EAUTH))) {
                     throw unknown;
                 }
-                if (!refused.is(ErrorCode.ENOSPC)
-                        && !refused.is(ErrorCode.EDQUOT)
-                        && !refused.is(ErrorCode.EKEYEXPIRED)) {
+                if (isOfProxy(refused)) {
+                    pause(refused);
+                    continue;
+                }
+                if (!lacksRoom(refused) && !refused.is(ErrorCode.EKEYEXPIRED)) {
                     throw refused;
                 }
                 // The same key would get the same refusal. But a low disk refuses before the log, which says nothing of
@@ -68,6 +70,15 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                 pause(refused);
             }
         }
+    }
+
+    static boolean lacksRoom(RefusedException refused) {
+        return refused.is(ErrorCode.ENOSPC) || refused.is(ErrorCode.EDQUOT);
+    }
+
+    /** Each refusal of a node names its cause. */
+    private static boolean isOfProxy(RefusedException refused) {
+        return refused.code().equals("HTTP" + refused.status());
     }
 
     private long commit(List<Operation> operations, @Nullable String key) {

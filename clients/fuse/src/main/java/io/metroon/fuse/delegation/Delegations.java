@@ -1,6 +1,5 @@
 package io.metroon.fuse.delegation;
 
-import io.metroon.client.ErrorCode;
 import io.metroon.client.LeaseOperation;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonException;
@@ -279,7 +278,7 @@ public final class Delegations {
     }
 
     private void delayed(MetroonException failure) {
-        if (failure instanceof RefusedException refused && !refused.is(ErrorCode.EKEYEXPIRED)) {
+        if (failure instanceof RefusedException refused && BatchSender.lacksRoom(refused)) {
             journal.lacksRoom(Errno.valueOf(refused.code()));
         }
         failures.accept("an attempt to store changes", failure);

@@ -380,10 +380,16 @@ final class LocalChanges {
         log(
                 held,
                 after.ctime(),
-                new Operation.SetAttributes(path, false, wanted, Precondition.NONE),
+                new Operation.SetAttributes(path, false, withTimesOf(after, wanted), Precondition.NONE),
                 Stats.extraBytes(after) + (counts ? (int) after.size() : 0),
                 subjects);
         return true;
+    }
+
+    /** For {@link Attributes#NOW} the cluster would take its own time if the stamp is old, as after an outage. Writes name theirs too. */
+    private static Attributes withTimesOf(Stat after, Attributes wanted) {
+        Attributes accessed = wanted.atime() == null ? wanted : wanted.atime(after.atime());
+        return wanted.mtime() == null ? accessed : accessed.mtime(after.mtime());
     }
 
     /** Bytes that a quota gets must fit the journal's bound, and extended attributes their limit. */

@@ -24,8 +24,24 @@ import org.junit.jupiter.params.provider.ValueSource;
 class BatchSenderTest {
     private static final String REPLAYED = "replayed ";
     private static final String PROXY = "404 page not found";
-    private static final Map<String, Integer> STATUS =
-            Map.of("ETIMEDOUT", 504, "ENOSPC", 507, "EDQUOT", 507, "EFENCED", 410, "EKEYEXPIRED", 410, PROXY, 404);
+    private static final String TOO_LARGE = "413 Request Entity Too Large";
+    private static final Map<String, Integer> STATUS = Map.of(
+            "EPROTO",
+            408,
+            TOO_LARGE,
+            413,
+            "ETIMEDOUT",
+            504,
+            "ENOSPC",
+            507,
+            "EDQUOT",
+            507,
+            "EFENCED",
+            410,
+            "EKEYEXPIRED",
+            410,
+            PROXY,
+            404);
 
     @Test
     void aBatchThatMayBeStored_keepsItsKeyWhileTheDiskIsLow() throws IOException {
@@ -39,6 +55,13 @@ class BatchSenderTest {
         List<String> keys = keysOfAttempts("ETIMEDOUT", PROXY, PROXY, PROXY, "EFENCED");
 
         assertThat(keys).hasSize(5).containsOnly(keys.get(0));
+    }
+
+    /** A node gives up on a body that stalls, as during a suspend. */
+    @ParameterizedTest
+    @ValueSource(strings = {"EPROTO", TOO_LARGE})
+    void aRefusalBeforeTheNamespace_onlyDelaysABatch(String error) throws IOException {
+        assertThat(keysOfAttempts(error, "EFENCED")).hasSize(2);
     }
 
     @Test
@@ -81,12 +104,13 @@ class BatchSenderTest {
                     error = error.substring(REPLAYED.length());
                     exchange.getResponseHeaders().add("Idempotency-Replayed", "true");
                 }
-                if (!error.equals(PROXY)) {
+                boolean ofProxy = error.equals(PROXY) || error.equals(TOO_LARGE);
+                if (!ofProxy) {
                     exchange.getResponseHeaders().add("Metroon-Revision", "5");
                 }
                 keys.add(exchange.getRequestHeaders().getFirst("Idempotency-Key"));
-                byte[] body = (error.equals(PROXY) ? error : "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error))
-                        .getBytes(UTF_8);
+                byte[] body =
+                        (ofProxy ? error : "{\"code\":\"%s\",\"detail\":\"no\"}".formatted(error)).getBytes(UTF_8);
                 exchange.getResponseHeaders().add("Content-Type", "application/problem+json");
                 exchange.sendResponseHeaders(STATUS.getOrDefault(error, 500), body.length);
                 exchange.getResponseBody().write(body);
@@ -100,7 +124,7 @@ class BatchSenderTest {
             List<Operation> batch = List.of(new Operation.Delete("/a"), new Operation.Delete("/b"));
             BatchSender sender = new BatchSender(client, delay -> {
                 if (delay instanceof RefusedException refused) {
-                    assertThat(refused.code()).isIn("ENOSPC", "EDQUOT", "EKEYEXPIRED");
+                    assertThat(refused.code()).isIn("ENOSPC", "EDQUOT", "EKEYEXPIRED", "HTTP413");
                 }
             });
             assertThatThrownBy(() -> sender.applyAsLong(batch.subList(0, operations)))
