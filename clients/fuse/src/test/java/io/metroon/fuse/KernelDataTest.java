@@ -26,6 +26,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -227,6 +228,42 @@ class KernelDataTest {
 
         kernel.droppedAttributes.clear();
         await().during(Duration.ofMillis(200)).until(() -> !kernel.droppedAttributes.contains(file.node()));
+    }
+
+    /** A drop waits in the kernel for the requests about its directory or page. */
+    @Test
+    void aDropThatWaits_holdsUpNoneOfOtherDirectoriesOrFiles() {
+        for (String directory : List.of("busy", "other")) {
+            kernel.mkdir(Machine.ROOT, directory);
+            kernel.writeFile(Machine.ROOT, directory + "/name", "old");
+            kernel.writeFile(Machine.ROOT, directory + "/open", "old");
+        }
+        kernel.open(Machine.ROOT, "busy/open", ModelKernel.O_RDONLY);
+        kernel.open(Machine.ROOT, "other/open", ModelKernel.O_RDONLY);
+        machine.catchUp();
+        CompletableFuture<Boolean> answered = new CompletableFuture<>();
+        AtomicLong names = new AtomicLong();
+        AtomicLong pages = new AtomicLong();
+        kernel.onDroppedName = () -> waitAtFirst(names, answered);
+        kernel.onDroppedPages = () -> waitAtFirst(pages, answered);
+        try {
+            rest.delete("/busy/name");
+            rest.putContent("/busy/open", "new");
+            await().until(() -> names.get() == 1 && pages.get() == 1);
+
+            rest.delete("/other/name");
+            rest.putContent("/other/open", "new");
+
+            await().until(() -> names.get() > 1 && pages.get() > 1);
+        } finally {
+            answered.complete(true);
+        }
+    }
+
+    private static void waitAtFirst(AtomicLong calls, CompletableFuture<Boolean> end) {
+        if (calls.incrementAndGet() == 1) {
+            end.join();
+        }
     }
 
     /** A drop makes the kernel write mapped pages back. */

@@ -6,9 +6,6 @@ import io.metroon.fuse.cache.Node.Link;
 import io.metroon.fuse.host.Host;
 import io.metroon.fuse.kernel.KernelCache;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.IdentityHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -17,20 +14,22 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
  * Makes the kernel drop what is outdated, and forget nodes when there are too many.
  *
  * <p>The kernel takes a name or a page only when no request about it is open, so all this is done by other threads than
- * those that serve, and each kind has its own lane: a directory that waits for the cluster delays no attributes. A reply
+ * those that serve, and each kind has its own {@link Lane}: a directory that waits for the cluster delays no attributes. A reply
  * that is on its way can bring back what was just dropped, so names and attributes are dropped again a moment later, unless the kernel
  * has forgotten their node by then.
  */
 public final class Invalidator implements Cache.Outdated {
-    /** One for each lane, one for evictions and one for moves. */
-    public static final int THREADS = 5;
+    /** So many directories, and as many files, can hold up their drops before others wait too. */
+    private static final int PLACES_MAX = 4;
+
+    /** For names and for pages, and one each for attributes, evictions, moves and the two parts of a sweep. */
+    public static final int THREADS = 2 * PLACES_MAX + 5;
 
     private static final Duration AGAIN = Duration.ofMillis(40);
     private static final Duration LOOK = Duration.ofMillis(2);
@@ -67,12 +66,19 @@ public final class Invalidator implements Cache.Outdated {
         this.cache = cache;
         this.threads = threads;
         this.failures = failures;
+        Lane.Setting setting =
+                new Lane.Setting(PLACES_MAX, QUEUED_MAX, AGAIN, host.clock(), this::later, this::everything);
+        // These never wait, so one thread is enough.
         attributes = new Lane<>(
+                setting,
+                node -> 0,
                 (node, again) -> kernel.dropAttributes(node.id),
                 node -> cache.get().isInKernel(node));
-        pages = new Lane<>((node, again) -> kernel.dropPages(node.id), node -> false);
+        pages = new Lane<>(setting, node -> node.id, (node, again) -> kernel.dropPages(node.id), node -> false);
         // The second time the name may be that of a new entry.
         names = new Lane<>(
+                setting,
+                name -> name.where.directory(),
                 (name, again) -> {
                     kernel.dropName(name.where.directory(), name.where.name().toBytes(), name.gone && !again);
                     if (again && !name.gone) {
@@ -198,17 +204,15 @@ public final class Invalidator implements Cache.Outdated {
         sweepWanted.set(false);
         List<Node> nodes = cache.get().nodes();
         nodes.forEach(node -> kernel.dropAttributes(node.id));
+        // An open checks the pages of a file that is closed.
+        later(
+                Duration.ZERO,
+                () -> nodes.stream().filter(node -> node.opens > 0).forEach(node -> kernel.dropPages(node.id)));
         // A lane that overflows loses these, and no link has them.
         cache.get()
                 .formerNames()
                 .forEach(name -> kernel.dropName(name.directory(), name.name().toBytes(), false));
-        for (Node node : nodes) {
-            // An open checks the pages of a file that is closed.
-            if (node.opens > 0) {
-                kernel.dropPages(node.id);
-            }
-            dropNames(node, false);
-        }
+        nodes.forEach(node -> dropNames(node, false));
         later(AGAIN, () -> nodes.forEach(this::reattach));
     }
 
@@ -270,90 +274,5 @@ public final class Invalidator implements Cache.Outdated {
             }
         };
         var unused = threads.schedule(guarded, delay.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    /** Things to drop, by one thread at a time. If too many wait, everything is dropped instead. */
-    private final class Lane<T> {
-        private final BiConsumer<T, Boolean> drop;
-        private final Predicate<T> twice;
-        private Set<T> first = new LinkedHashSet<>();
-        private Set<T> second = new LinkedHashSet<>();
-        /** What is being dropped, or waits for its second time. */
-        private final Set<Set<T>> taken = Collections.newSetFromMap(new IdentityHashMap<>());
-
-        private boolean running;
-        /** While it runs: all that was added before this time has been dropped. */
-        private long doneNanos;
-
-        Lane(BiConsumer<T, Boolean> drop, Predicate<T> twice) {
-            this.drop = drop;
-            this.twice = twice;
-        }
-
-        synchronized void add(T item) {
-            if (first.size() + second.size() >= QUEUED_MAX) {
-                first.clear();
-                second.clear();
-                everything();
-            }
-            first.add(item);
-            doneNanos = doneUntil();
-            wake();
-        }
-
-        synchronized long doneUntil() {
-            return running ? doneNanos : host.clock().nanos();
-        }
-
-        synchronized boolean holds(T item) {
-            return first.contains(item)
-                    || second.contains(item)
-                    || taken.stream().anyMatch(items -> items.contains(item));
-        }
-
-        private synchronized void repeat(Set<T> dropped, List<T> items) {
-            taken.remove(dropped);
-            second.addAll(items);
-            wake();
-        }
-
-        private void wake() {
-            if (!running && !(first.isEmpty() && second.isEmpty())) {
-                running = true;
-                later(Duration.ZERO, this::run);
-            }
-        }
-
-        private void run() {
-            long began = host.clock().nanos();
-            Set<T> now;
-            Set<T> again;
-            synchronized (this) {
-                now = first;
-                again = second;
-                taken.add(now);
-                taken.add(again);
-                first = new LinkedHashSet<>();
-                second = new LinkedHashSet<>();
-            }
-            try {
-                now.forEach(item -> drop.accept(item, false));
-                again.forEach(item -> drop.accept(item, true));
-            } finally {
-                boolean repeats = now.stream().anyMatch(twice);
-                if (repeats) {
-                    later(AGAIN, () -> repeat(now, now.stream().filter(twice).toList()));
-                }
-                synchronized (this) {
-                    taken.remove(again);
-                    if (!repeats) {
-                        taken.remove(now);
-                    }
-                    running = false;
-                    doneNanos = began;
-                    wake();
-                }
-            }
-        }
     }
 }
