@@ -315,6 +315,28 @@ class KernelDataTest {
         assertThat(into.position()).isEqualTo(10);
     }
 
+    /** After an ESTALE the kernel follows /proc/self/fd to the same node, and a path to what has the name now. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatAnotherMachineHasReplaced_isOpenedAgainThroughProc_andNotByItsName(boolean feedHangs) {
+        rest.putContent("/f", "old");
+        Descriptor first = open(ModelKernel.O_RDWR);
+        machine.catchUp();
+        machine.feed.hold();
+        rest.delete("/f");
+        rest.putContent("/f", "new");
+        if (!feedHangs) {
+            machine.catchUp();
+        }
+        assertThat(kernel.readFile(Machine.ROOT, "f")).isEqualTo("new");
+
+        Descriptor again = kernel.openThroughProc(first, ModelKernel.O_RDONLY);
+        kernel.close(first);
+
+        assertThat(kernel.read(again)).isEqualTo("old");
+        assertThat(kernel.readFile(Machine.ROOT, "f")).isEqualTo("new");
+    }
+
     @Test
     void aTestForALock_namesTheHoldersProcess_onlyIfItIsOnThisMachine() throws IOException {
         long holder = open(ModelKernel.O_RDWR).handle();

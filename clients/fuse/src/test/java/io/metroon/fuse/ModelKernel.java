@@ -304,6 +304,13 @@ final class ModelKernel implements KernelCache, Host {
         return file;
     }
 
+    Descriptor openThroughProc(Descriptor first, int flags) {
+        Opened opened = call(() -> walked().files().open(first.caller, first.node, flags, false));
+        Descriptor file = new Descriptor(first.caller, first.node, opened.handle(), flags);
+        open.add(file);
+        return file;
+    }
+
     String read(Descriptor file) {
         ByteBuffer bytes = ByteBuffer.allocate(1 << 20);
         try {

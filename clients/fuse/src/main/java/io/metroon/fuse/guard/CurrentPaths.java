@@ -588,6 +588,11 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             public void check() {
                 walked.run();
             }
+
+            @Override
+            public boolean passedNoName() {
+                return walk.passedNoName();
+            }
         };
         try {
             guard.check();

@@ -61,10 +61,16 @@ final class SecondWalks {
      * @param repeats whether it ends where that request ended
      * @param renewed whether the kernel has checked the rights on its way since such an ESTALE
      * @param straight whether it is sure to be that request again, unless the kernel has learned of other rights or entries
+     * @param passedNoName whether it is that request again, and has asked for no name on its way
      */
     record Evidence(
-            boolean maybeSecond, boolean repeats, boolean renewed, boolean straight, Predicate<Node> coversMove) {
-        static final Evidence NONE = new Evidence(false, false, false, false, node -> false);
+            boolean maybeSecond,
+            boolean repeats,
+            boolean renewed,
+            boolean straight,
+            boolean passedNoName,
+            Predicate<Node> coversMove) {
+        static final Evidence NONE = new Evidence(false, false, false, false, false, node -> false);
     }
 
     private static final class Walk {
@@ -192,6 +198,9 @@ final class SecondWalks {
                         || walks.get(0).caller.pid() != 0
                         || ends.stream().allMatch(end -> proofs.stream().anyMatch(proof -> proof.node == end.node())),
                 same.stream().anyMatch(walk -> walk.straight),
+                !same.isEmpty()
+                        && walks.stream()
+                                .allMatch(walk -> walk.straight && walk.lookups.isEmpty() && !walk.endLookedUp),
                 node -> proofs.stream().anyMatch(proof -> proof.covers(node)));
     }
 }

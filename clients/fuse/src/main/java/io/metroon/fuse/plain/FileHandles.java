@@ -132,11 +132,12 @@ public final class FileHandles implements Operations.Files<Request> {
                     }
                     Stat before = node.stat;
                     Ticket ticket = cache.ticket();
-                    // A file without a name is opened through /proc. One that has lost it elsewhere is looked up again.
+                    // A file without a name is opened through /proc. If it has lost that elsewhere, only a second walk
+                    // tells.
                     Function<MetroonPath, OpenFile> opening = path -> options.writes()
                             ? remote.files.open(path, options)
                             : remote.files.openLasting(path, before, node.inKernel.hasPagesOf(before.contentVersion()));
-                    OpenFile file = cache.isRemoved(node)
+                    OpenFile file = cache.isRemoved(node) || request.guard().passedNoName()
                             ? remote.atFile(request.guard(), node, opening.andThen(FileHandles::withHandle))
                             : remote.at(request.guard(), node, opening);
                     Stat stat = file.stat();

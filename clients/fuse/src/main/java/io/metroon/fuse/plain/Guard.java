@@ -12,4 +12,9 @@ public interface Guard {
 
     /** Takes the place of {@link #pass} for a request that the mount answers itself. */
     default void check() {}
+
+    /** Whether the kernel is known to have come to the node without a name, as through {@code /proc/self/fd}. */
+    default boolean passedNoName() {
+        return false;
+    }
 }
