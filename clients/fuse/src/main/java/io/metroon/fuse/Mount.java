@@ -240,7 +240,7 @@ public final class Mount {
         connection = kept;
         Volume made = assemble(inherited, inherited.connect(false, state), root, state);
         Optional<List<byte[]>> requests = StandIn.during(kept, state, () -> made.resume(log));
-        StandIn.replay(state, made.operations);
+        StandIn.replay(state, made.operations, made::lostPages);
         if (requests.isEmpty()) {
             inherited.resend();
         }

@@ -287,6 +287,11 @@ final class Volume {
         return Objects.requireNonNull(restartable).resume(threads, log);
     }
 
+    /** See {@link Restartable#lostPages}. */
+    void lostPages(long handle) {
+        Objects.requireNonNull(restartable).lostPages(handle);
+    }
+
     /** See {@link Mount#waitsForRoom}. */
     boolean waitsForRoom() {
         return delegations != null && delegations.waitsForRoom();

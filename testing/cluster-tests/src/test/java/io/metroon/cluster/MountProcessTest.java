@@ -274,6 +274,40 @@ class MountProcessTest {
         assertThat(mounts.logs()).contains("calls get EIO after --timeout");
     }
 
+    /** The kernel repeats neither request, and munmap(2) tells no error. */
+    @Test
+    void withoutAProcess_anUnlockTakesEffectLater_andMappedPagesCountAsLost() throws Exception {
+        Program.require("flock");
+        Program.require("python3");
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        cluster.run("mkdir", "/refused");
+        mounts.mount("/refused", "m", "--timeout", "10");
+
+        assertThat(mounts.sh("pid=" + mounts.process("m").pid() + "\n" + """
+                export LC_ALL=C
+                exec 8< "$(echo .metroon/mounts/m-*/keepers-*/serving)"
+                until echo stored | tee m/file > m/mapped; do sleep 0.1; done 2> /dev/null
+                exec 9< m/file
+                flock 9
+                python3 - $pid << 'END'
+                import contextlib, fcntl, mmap, os, signal, sys
+                file = os.open("m/mapped", os.O_RDWR)
+                pages = mmap.mmap(file, 0)
+                pages[:3] = b"new"
+                os.kill(int(sys.argv[1]), signal.SIGKILL)
+                fcntl.flock(8, fcntl.LOCK_EX)
+                with contextlib.suppress(OSError):
+                    fcntl.flock(9, fcntl.LOCK_UN)
+                pages.close()
+                END
+                exec 8<&-
+                until cat m/mapped 2> /dev/null; do sleep 0.1; done
+                flock -w 20 m/file echo unlocked || true
+                sync m 2>&1 || true
+                """))
+                .isEqualTo("stored\nunlocked\nsync: error syncing 'm': Input/output error\n");
+    }
+
     /** The script asks for the mount as a new process does, and ends when the old one has yielded. */
     @Test
     void aNewProcessThatEndsInTheHandover_leavesTheOldOneServing() throws Exception {

@@ -89,13 +89,14 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
                     RENAME2,
                     LINK,
                     CREATE,
-                    WRITE,
                     SETXATTR,
                     REMOVEXATTR,
                     FALLOCATE,
                     COPY_FILE_RANGE,
                     COPY_FILE_RANGE_64 -> true;
             case OPEN -> (in.getInt(BODY) & O_TRUNC) != 0;
+            // Mapped pages may be stored twice, and a refusal here would lose them without a record.
+            case WRITE -> !isBackground(header, in);
             default -> false;
         };
     }
@@ -184,13 +185,7 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
                 long handle = operations.directories().open(caller, node, in.getInt(BODY));
                 Replies.opened(Replies.begin(in), new Opened(handle, false, false));
             }
-            case READDIR, READDIRPLUS ->
-                operations
-                        .directories()
-                        .read(
-                                in.getLong(),
-                                in.getLong(),
-                                new Replies.Dirents(room(in, in.getInt()), header.opcode() == Opcode.READDIRPLUS));
+            case READDIR, READDIRPLUS -> list(header.opcode() == Opcode.READDIRPLUS, in);
             case GETXATTR -> sized(in, operations.xattrs().get(caller, node, name(in, 8)));
             case LISTXATTR -> sized(in, operations.xattrs().names(caller, node));
             case STATFS -> Replies.space(Replies.begin(in), operations.space(node));
@@ -246,6 +241,14 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
         Replies.begin(in).putInt(length).putInt(0);
     }
 
+    /** With large pages the kernel can offer more room than a reply has. It asks again for the rest. */
+    private void list(boolean withEntries, ByteBuffer in) {
+        long handle = in.getLong();
+        long offset = in.getLong();
+        ByteBuffer room = room(in, Math.min(in.getInt(), Handshake.TRANSFER_BYTES_MAX));
+        operations.directories().read(handle, offset, new Replies.Dirents(room, withEntries));
+    }
+
     private void copy(Opcode opcode, ByteBuffer in) {
         boolean wide = opcode == Opcode.COPY_FILE_RANGE_64;
         long length = in.getLong(BODY + 40);
@@ -290,7 +293,7 @@ record Dispatcher(Operations<Caller> operations, Handshake agreed) {
         return now != 0 ? Operations.NOW : Instant.ofEpochSecond(Math.max(-bound, Math.min(bound, seconds)), nanos);
     }
 
-    private static Lock lock(ByteBuffer in) {
+    static Lock lock(ByteBuffer in) {
         LockType type = switch (in.getInt(BODY + 32)) {
             case 0 -> LockType.SHARED;
             case 1 -> LockType.EXCLUSIVE;

@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
  * @param minor the kernel's version of the protocol, after "7."
  */
 record Handshake(int minor, int readAhead, long flags) {
-    static final int WRITE_BYTES_MAX = 1 << 20;
+    static final int TRANSFER_BYTES_MAX = 1 << 20;
 
     private static final int MAJOR = 7;
     /** Linux 4.20. */
@@ -87,8 +87,8 @@ record Handshake(int minor, int readAhead, long flags) {
         out.putInt(MAJOR).putInt(Math.min(minor, MINOR)).putInt(readAhead).putInt((int) flags);
         out.putShort((short) BACKGROUND_MAX).putShort((short) (BACKGROUND_MAX * 3 / 4));
         // Times have a granularity of 1 ns.
-        out.putInt(WRITE_BYTES_MAX).putInt(1);
-        out.putShort((short) (WRITE_BYTES_MAX / PAGE_BYTES_MIN)).putShort((short) 0);
+        out.putInt(TRANSFER_BYTES_MAX).putInt(1);
+        out.putShort((short) (TRANSFER_BYTES_MAX / PAGE_BYTES_MIN)).putShort((short) 0);
         out.putInt((int) (flags >>> 32)).put(new byte[28]);
     }
 

@@ -23,6 +23,9 @@ public record MountPoint(Path directory) {
     /** The type in the table of mounts. */
     public static final String TYPE = "fuse.metroon";
 
+    /** The handshake bounds a read only in pages, which can have 64 KiB each. */
+    private static final String MAX_READ = "max_read=" + Handshake.TRANSFER_BYTES_MAX;
+
     private static final int O_RDWR_CLOEXEC = 02000002;
     private static final int MNT_DETACH = 2;
     private static final int UMOUNT_NOFOLLOW = 8;
@@ -91,8 +94,8 @@ public record MountPoint(Path directory) {
         if (descriptor < 0) {
             throw new IOException("can't open /dev/fuse: " + Syscalls.strerror(Native.getLastError()));
         }
-        StringBuilder options =
-                new StringBuilder("fd=" + descriptor + ",rootmode=40000,user_id=0,group_id=" + LocalIds.getegid());
+        StringBuilder options = new StringBuilder(
+                "fd=" + descriptor + ",rootmode=40000,user_id=0,group_id=" + LocalIds.getegid() + "," + MAX_READ);
         long bits = 0;
         for (Flag flag : flags) {
             bits |= flag.bit;
@@ -152,7 +155,8 @@ public record MountPoint(Path directory) {
     }
 
     private int asUser(String source, Set<Flag> flags) throws IOException {
-        List<String> options = new ArrayList<>(List.of("subtype=metroon", "fsname=" + source.replace(",", "%2C")));
+        List<String> options =
+                new ArrayList<>(List.of("subtype=metroon", MAX_READ, "fsname=" + source.replace(",", "%2C")));
         flags.forEach(flag -> options.add(flag.word()));
         NativeLibrary libfuse = libfuse();
         if (isAbandoned()) {

@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.SynchronousQueue;
@@ -46,25 +47,23 @@ public final class Session {
 
     private static final long SPARE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
     private static final int QUEUED_BYTES_MAX = 8 << 20;
-    private static final int TRANSFERS_MAX = 4;
+    private static final int THREADS_OF_A_QUEUE = 4;
     private static final int OTHERS_MAX = 512;
     private static final int LOCK_WAITERS_MAX = 256;
-    static final int SLOT_BYTES = Handshake.WRITE_BYTES_MAX + 4096;
+    static final int SLOT_BYTES = Handshake.TRANSFER_BYTES_MAX + 4096;
 
     private final Channel channel;
     private final ThreadFactory threads = Pause.Worker::new;
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(threads);
     private final Interrupts interrupts;
-    private final ThreadPoolExecutor reads = transfers(threads);
-    private final ThreadPoolExecutor writes = transfers(threads);
-    private final ThreadPoolExecutor others = new ThreadPoolExecutor(
-            0,
-            OTHERS_MAX,
-            10,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            threads,
-            (task, full) -> writes.execute(task));
+    private final ThreadPoolExecutor reads = queueing(threads);
+    private final ThreadPoolExecutor writes = queueing(threads);
+    private final ThreadPoolExecutor others =
+            new ThreadPoolExecutor(0, OTHERS_MAX, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), threads);
+    /** For the requests that find all of the {@link #others} busy. Those of killed programs don't wait, and so must not queue behind the rest. */
+    private final ThreadPoolExecutor surplus = queueing(threads);
+
+    private final ThreadPoolExecutor killed = queueing(threads);
     private final LockWaiters lockWaiters;
     private final CompletableFuture<@Nullable Void> ended = new CompletableFuture<>();
 
@@ -106,9 +105,9 @@ public final class Session {
         this.channel = channel;
     }
 
-    private static ThreadPoolExecutor transfers(ThreadFactory threads) {
+    private static ThreadPoolExecutor queueing(ThreadFactory threads) {
         return new ThreadPoolExecutor(
-                TRANSFERS_MAX, TRANSFERS_MAX, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
+                THREADS_OF_A_QUEUE, THREADS_OF_A_QUEUE, 0, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
 
     /** Makes the kernel walk absolute paths, each with a NUL at its end, and waits for that. */
@@ -249,6 +248,8 @@ public final class Session {
         timer.shutdownNow();
         reads.shutdown();
         writes.shutdown();
+        surplus.shutdown();
+        killed.shutdown();
         ended.complete(null);
     }
 
@@ -368,17 +369,29 @@ public final class Session {
                 task.run();
                 return;
             }
-            ThreadPoolExecutor pool = switch (queued.call.header.opcode()) {
+            ThreadPoolExecutor queue = switch (queued.call.header.opcode()) {
                 case READ -> reads;
                 case WRITE -> writes;
-                default -> others;
+                default -> surplus;
             };
-            pool.execute(task);
+            if (queue.equals(surplus) && startsAtOnce(task)) {
+                return;
+            }
+            queue.execute(task);
             queued.call.whenKilled(() -> {
-                if (pool.remove(task)) {
-                    others.execute(task);
+                if (queue.remove(task) && !startsAtOnce(task)) {
+                    killed.execute(task);
                 }
             });
+        }
+
+        private boolean startsAtOnce(Runnable task) {
+            try {
+                others.execute(task);
+                return true;
+            } catch (RejectedExecutionException full) {
+                return false;
+            }
         }
 
         /** False if the request's program is killed first, which ends each wait of the request. */

@@ -2,23 +2,29 @@ package io.metroon.fuse.kernel;
 
 import com.sun.jna.Memory;
 import com.sun.jna.Pointer;
+import io.metroon.fuse.kernel.Operations.Lock;
+import io.metroon.fuse.kernel.Operations.LockType;
 import io.metroon.fuse.kernel.SharedState.Kind;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Ends the wait of programs while no process serves their mount. Requests stay in the kernel until the oldest has waited for the mount's timeout.
- * Then all get EIO. Those that only give something back are recorded for the next process, since the kernel doesn't repeat them.
+ * Then all get EIO. Those that only give something back are recorded for the next process, since the kernel doesn't repeat them. So is the loss
+ * of mapped pages.
  *
  * <p>A process that serves has a shared lock of the memfd, and this takes the exclusive one. So only one of them reads requests and writes the
  * state. Version 0.2.0 takes no lock, and records no timeout for its generation. A process that has the lock and still waits for the cluster stands in
@@ -27,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * timeout  = generation(8) nanos(8)
  * waiting  = sinceNanos(8)
- * deferred = what(8) nodeOrHandle(8) countOrLockOwner(8)
+ * deferred = what(8) nodeOrHandle(8) countOrLockOwner(8), and for an unlock: flock(8) start(8) end(8)
  * </pre>
  */
 public final class StandIn {
@@ -43,10 +49,15 @@ public final class StandIn {
     private static final int FILE = 2;
     private static final int DIRECTORY = 3;
     private static final int LOCKS = 4;
+    private static final int UNLOCK = 5;
+    private static final int PAGES = 6;
 
     private final Connection connection;
     private @Nullable SharedState known;
     private int generation;
+
+    /** The records of this generation that programs can cause any number of times. */
+    private final Set<ByteBuffer> recorded = new HashSet<>();
 
     /** Negative if the last process has told none. */
     private long timeoutNanos = -1;
@@ -119,9 +130,9 @@ public final class StandIn {
             return false;
         }
         long now = System.nanoTime();
-        Optional<Long> recorded = state.first(Kind.WAITING).map(ByteBuffer::getLong);
-        long since = recorded.orElse(now - TICK.toNanos());
-        if (recorded.isEmpty()) {
+        Optional<Long> waiting = state.first(Kind.WAITING).map(ByteBuffer::getLong);
+        long since = waiting.orElse(now - TICK.toNanos());
+        if (waiting.isEmpty()) {
             state.add(Kind.WAITING, SharedState.record("", since));
         }
         if (now + TICK.toNanos() - since <= timeoutNanos) {
@@ -138,6 +149,7 @@ public final class StandIn {
     /** Follows the end of a process. After a crash, the kernel must queue the requests again that it had read. */
     private void takeOver(SharedState state) {
         generation = state.generation();
+        recorded.clear();
         timeoutNanos = state.first(Kind.TIMEOUT)
                 .filter(record -> record.getLong() == generation)
                 .map(ByteBuffer::getLong)
@@ -187,8 +199,22 @@ public final class StandIn {
             }
             case FLUSH -> {
                 long owner = in.getLong(Header.BYTES + 2 * Long.BYTES);
-                if (state.words(Kind.LOCK_OWNER, 1).contains(owner)) {
-                    defer(state, LOCKS, in.getLong(), owner);
+                if (mayHoldLock(state, owner)) {
+                    deferOnce(state, LOCKS, in.getLong(), owner);
+                }
+                send(memory, header.unique(), -Errno.EIO.number);
+            }
+            case SETLK, SETLKW -> {
+                Lock lock = Dispatcher.lock(in);
+                if (lock.type() == LockType.NONE && mayHoldLock(state, lock.owner())) {
+                    deferOnce(
+                            state, UNLOCK, in.getLong(), lock.owner(), lock.flock() ? 1 : 0, lock.start(), lock.end());
+                }
+                send(memory, header.unique(), -Errno.EIO.number);
+            }
+            case WRITE -> {
+                if (Dispatcher.isBackground(header, in)) {
+                    deferOnce(state, PAGES, in.getLong(), 0);
                 }
                 send(memory, header.unique(), -Errno.EIO.number);
             }
@@ -200,8 +226,18 @@ public final class StandIn {
         }
     }
 
-    private static void defer(SharedState state, int what, long id, long count) {
-        state.add(Kind.DEFERRED, SharedState.record("", what, id, count));
+    private static boolean mayHoldLock(SharedState state, long owner) {
+        return state.words(Kind.LOCK_OWNER, 1).contains(owner);
+    }
+
+    private static void defer(SharedState state, long... words) {
+        state.add(Kind.DEFERRED, SharedState.record("", words));
+    }
+
+    private void deferOnce(SharedState state, long... words) {
+        if (recorded.add(SharedState.record("", words).flip())) {
+            defer(state, words);
+        }
     }
 
     /** A failure means that the kernel no longer has the request, or can't send any again. */
@@ -214,18 +250,26 @@ public final class StandIn {
         return memory.getByteBuffer(0, memory.size()).order(ByteOrder.nativeOrder());
     }
 
-    /** Gives back what a stand-in has recorded. A release may be repeated after a crash, but no node may be forgotten twice. */
-    public static void replay(SharedState state, Operations<Caller> operations) {
+    /**
+     * Gives back what a stand-in has recorded. A release may be repeated after a crash, but no node may be forgotten twice.
+     *
+     * @param lostPages gets each handle whose mapped pages were refused
+     */
+    public static void replay(SharedState state, Operations<Caller> operations, LongConsumer lostPages) {
         endWait(state);
         List<Integer> slots = state.slots(Kind.DEFERRED);
-        // The end of a process's locks needs a handle that is still open.
-        Comparator<ByteBuffer> locksFirst = Comparator.comparing(record -> record.getLong(0) != LOCKS);
+        // The others need a handle that is still open.
+        Comparator<ByteBuffer> filesLast = Comparator.comparing(record -> record.getLong(0) == FILE);
         for (ByteBuffer record :
-                slots.stream().map(state::get).sorted(locksFirst).toList()) {
+                slots.stream().map(state::get).sorted(filesLast).toList()) {
             long what = record.getLong();
             try {
                 if (what == LOCKS) {
                     operations.files().flush(record.getLong(), record.getLong());
+                } else if (what == UNLOCK) {
+                    operations.files().lock(record.getLong(), unlock(record));
+                } else if (what == PAGES) {
+                    lostPages.accept(record.getLong());
                 } else if (what == FILE) {
                     operations.files().release(record.getLong());
                 } else if (what == DIRECTORY) {
@@ -242,5 +286,9 @@ public final class StandIn {
                 operations.forget(record.getLong(), record.getLong());
             }
         }
+    }
+
+    private static Lock unlock(ByteBuffer record) {
+        return new Lock(record.getLong(), record.getLong() != 0, LockType.NONE, record.getLong(), record.getLong(), 0);
     }
 }

@@ -16,13 +16,13 @@ import org.jspecify.annotations.Nullable;
  * @param words its number, its six arguments and two addresses; none if it can't be seen
  */
 public record SystemCall(int pid, List<String> words) {
-    private static final int WORDS = 9;
+    static final int WORDS = 9;
+    static final int STACK_WORD = 7;
 
     /** With pauses that double, these take 10 ms. A caller that waits so long for a processor could not use an answer sooner. */
     private static final int LOOKS_MAX = 10;
 
     private static final long FIRST_PAUSE_NANOS = 10_000;
-    private static final int STACK_WORD = 7;
     private static final int O_ACCMODE = 03;
     private static final int O_CREAT = 0100;
     private static final int O_PATH = 010000000;

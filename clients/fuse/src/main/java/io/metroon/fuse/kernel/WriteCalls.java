@@ -32,15 +32,22 @@ public final class WriteCalls {
     /** In bytes; 0 if the caller is in another system call, or can't be seen. */
     public static long length(Caller caller) {
         try {
-            String[] call = systemCall(caller).split(" ", 5);
-            int kind = call.length == 5 ? NUMBERS.indexOf(call[0]) : -1;
-            if (kind < 0) {
-                return 0;
-            }
-            return kind < FIRST_VECTORED ? hex(call[3]) : sum(caller, hex(call[2]), hex(call[3]));
+            return length(caller, systemCall(caller));
         } catch (IOException hidden) {
             return 0;
         }
+    }
+
+    static long length(Caller caller, String line) throws IOException {
+        String[] call = line.split(" ", -1);
+        // A worker of io_uring has no stack, and shows for all its life the call in which its creator was.
+        int kind = call.length == SystemCall.WORDS && hex(call[SystemCall.STACK_WORD]) != 0
+                ? NUMBERS.indexOf(call[0])
+                : -1;
+        if (kind < 0) {
+            return 0;
+        }
+        return kind < FIRST_VECTORED ? hex(call[3]) : sum(caller, hex(call[2]), hex(call[3]));
     }
 
     /** The call shows only once its thread has fallen asleep. One that keeps running writes asynchronously. */

@@ -407,19 +407,24 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         return one;
     }
 
-    /** The same as {@link #intact}, for mapped pages, which a refusal loses. The cache may not know the file of a broken descriptor. */
+    /** The same as {@link #intact}, for mapped pages, which a refusal loses. */
     private Descriptor takingPages(long handle) {
         try {
             return intact(handle);
         } catch (ErrnoException refused) {
-            Descriptor one = open.get(handle);
-            if (one != null && !nodes.isGone(one.node)) {
-                nodes.remote().untold.failNextSync(NodeTable.inodeOf(one.node).orElseThrow());
-                losses.update();
-                damage.handOver(one.node);
-                Optional.ofNullable(nodes.cache().nodeIfKnown(one.node)).ifPresent(nodes.invalidator()::lostWrites);
-            }
+            lostPages(handle);
             throw refused;
+        }
+    }
+
+    /** The cache may not know the file of a broken descriptor. */
+    void lostPages(long handle) {
+        Descriptor one = open.get(handle);
+        if (one != null && !nodes.isGone(one.node)) {
+            nodes.remote().untold.failNextSync(NodeTable.inodeOf(one.node).orElseThrow());
+            losses.update();
+            damage.handOver(one.node);
+            Optional.ofNullable(nodes.cache().nodeIfKnown(one.node)).ifPresent(nodes.invalidator()::lostWrites);
         }
     }
 

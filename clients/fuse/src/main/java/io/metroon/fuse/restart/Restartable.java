@@ -128,6 +128,11 @@ public final class Restartable extends Forwarding<Caller> {
         return Optional.ofNullable(saved).map(Saved::requests);
     }
 
+    /** Notes that mapped pages of an open file were refused while no process served. */
+    public void lostPages(long handle) {
+        files.lostPages(handle);
+    }
+
     /** A program that reads only cached pages sends no request, and the feed tells only of nodes in the cache. */
     private void follow(long node) {
         try {

@@ -333,6 +333,46 @@ class SessionTest {
         assertThat(channel.replies.take().getLong(8)).isEqualTo(4);
     }
 
+    /** 535 requests have a thread that any can take. */
+    @Test
+    void requestsBeyondAllThreads_holdUpNoWrite_andEndWithTheirProgram() throws Exception {
+        started();
+        for (int pid = 1; pid <= 545; pid++) {
+            channel.send(LOOKUP, 100 + 2L * pid, pid, new byte[] {'a', 0});
+        }
+        await().atMost(Duration.ofSeconds(30)).until(() -> channel.requests.isEmpty() && calls.size() == 539);
+
+        killed.add(545);
+        channel.send(INTERRUPT, 5, little(8).putLong(100 + 2 * 545).array());
+        assertThat(channel.replies.take().getInt(4)).isEqualTo(-Errno.EINTR.number);
+        channel.send(WRITE, 4, new byte[40]);
+        assertThat(channel.replies.take().getLong(8)).isEqualTo(4);
+    }
+
+    /** For overlayfs the kernel offers all its pages of a request, which can have 64 KiB each. */
+    @Test
+    void aListingWithMoreRoomThanAReplyHas_isCut() throws Exception {
+        started();
+        channel.send(
+                READDIRPLUS,
+                4,
+                little(40).putLong(1).putLong(0).putInt(16 << 20).array());
+
+        ByteBuffer reply = channel.replies.take();
+        assertThat(reply.getInt(4)).isZero();
+        assertThat(reply.limit()).isBetween(1 << 19, Session.SLOT_BYTES);
+    }
+
+    /** Mapped pages may be stored twice, and no program would hear of their refusal. */
+    @ParameterizedTest
+    @CsvSource({"0, -5", "1, 0"})
+    void aWriteThatIsSentAgain_getsEio_unlessItIsOfMappedPages(int flags, int error) throws Exception {
+        started();
+        channel.send(WRITE, Long.MIN_VALUE | 4, little(40).putInt(20, flags).array());
+
+        assertThat(channel.replies.take().getInt(4)).isEqualTo(error);
+    }
+
     /** An append drops the last page of its file's readers, which the kernel has locked for a READ. */
     @Test
     void writesThatWaitForARead_leaveAThreadForIt() throws Exception {

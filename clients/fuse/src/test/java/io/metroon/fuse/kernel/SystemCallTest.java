@@ -7,6 +7,7 @@ import com.sun.jna.Memory;
 import com.sun.jna.Platform;
 import com.sun.jna.Pointer;
 import io.metroon.fuse.kernel.SystemCall.Intent;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -26,6 +27,15 @@ class SystemCallTest {
     })
     void aCall_isReadOnlyOnAKernelWhereThatCannotHang(String release, boolean safe) {
         assertThat(SystemCall.isSafeToRead(release)).isEqualTo(safe);
+    }
+
+    /** A worker of io_uring has no stack. */
+    @ParameterizedTest
+    @CsvSource({"0x7ffd00001000, 8192", "0x0, 0"})
+    void aWrite_hasALength_unlessItIsOnlyCopiedFromAnotherThread(String stack, long length) throws IOException {
+        String line = (Platform.isIntel() ? "1" : "64") + " 0x1 0x401000 0x2000 0x0 0x0 0x0 " + stack + " 0x0\n";
+
+        assertThat(WriteCalls.length(new Caller(0, 0, 1), line)).isEqualTo(length);
     }
 
     @ParameterizedTest(name = "{0}")
