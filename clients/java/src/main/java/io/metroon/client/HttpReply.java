@@ -73,9 +73,14 @@ record HttpReply(
     /** Whether the server guarantees that nothing changed: it is overloaded, has no quorum, or has given up on a stalled body. WebHDFS says so with 403. */
     boolean nothingHappened() {
         return isOwn503()
-                || status == 408
+                || isStalled()
                 || status == 429
                 || (status == 403 && retryAfterMillis >= 0 && WebHdfs.isStandby(this));
+    }
+
+    /** Whether the body of the request has come too slowly. */
+    boolean isStalled() {
+        return status == 408;
     }
 
     /** A proxy may also answer 503 when it has lost the reply to a change, as Envoy does. It names neither a pause nor a code. */

@@ -117,6 +117,11 @@ public final class RefusedException extends MetroonException {
         return is(ErrorCode.EACCES) || is(ErrorCode.EPERM);
     }
 
+    /** Whether a request under {@code /v1} was refused by a proxy, so that the cluster has decided nothing. A node names a code such as {@code ENOENT}. */
+    public boolean isOfProxy() {
+        return !code.matches("E[A-Z0-9]+");
+    }
+
     @Override
     RefusedException withoutCause() {
         return new RefusedException(code, status, path, String.valueOf(getMessage()), revision, replayed, limit);

@@ -194,6 +194,8 @@ final class RetryingSender {
         private boolean maybeHappened;
         private boolean askedForReplay;
         private @Nullable String lastFailure;
+        /** The last reply, if its node has given up on the body. */
+        private @Nullable HttpReply stalled;
 
         Attempts(HttpCall call, long deadlineNanos, Exchange exchange) {
             this.call = call;
@@ -273,6 +275,10 @@ final class RetryingSender {
                 endpoints.reachedANode();
             }
             protobufSeen |= reply.protobuf();
+            stalled = reply.isStalled() ? reply : null;
+            if (stalled != null) {
+                restartIfProgressed();
+            }
             // Outside sessions a node says this only of a key that it has executed, perhaps for another process.
             maybeHappened |= reply.isKeyExpired() && !IdempotencyKeys.isNumbered(call.key());
             Supplier<HttpCall> inJson = reply.typeUnknown() ? call.inJson() : null;
@@ -371,12 +377,17 @@ final class RetryingSender {
                 giveUp();
                 return;
             }
+            if (failure instanceof UncheckedIOException && stalled != null && !maybeHappened) {
+                // The source can't be read again, and only the node knows why that was needed.
+                answer.complete(stalled);
+                return;
+            }
             if (failure instanceof MetroonException || failure instanceof UncheckedIOException) {
                 answer.completeExceptionally(failure);
                 return;
             }
-            if (failure instanceof TransportFailure known && known.sent() && progressed.getAsBoolean()) {
-                deadlineNanos = Math.max(deadlineNanos, deadline(timeout));
+            if (failure instanceof TransportFailure known && known.sent()) {
+                restartIfProgressed();
             }
             maybeHappened |= !(failure instanceof TransportFailure known) || known.sent();
             lastFailure = failure.getMessage();
@@ -391,6 +402,12 @@ final class RetryingSender {
             }
             discovery.trouble();
             nextUnlessOnce();
+        }
+
+        private void restartIfProgressed() {
+            if (progressed.getAsBoolean()) {
+                deadlineNanos = Math.max(deadlineNanos, deadline(timeout));
+            }
         }
 
         private void nextUnlessOnce() {

@@ -414,6 +414,20 @@ class ClientRetryTest {
     }
 
     @Test
+    void aStalledUploadThatCannotBeRepeated_failsWithTheNodesReason() {
+        try (LoopbackCluster one = LoopbackCluster.start(1);
+                MetroonClient client = client(one.endpoints()).build()) {
+            one.node(1).refuse(1, 408, "EPROTO");
+            ContentSource pipe = ContentSource.once(new ByteArrayInputStream(new byte[1 << 20]));
+
+            assertThatThrownBy(() -> client.blocking().putContent("/f", pipe))
+                    .isInstanceOfSatisfying(
+                            RefusedException.class,
+                            refused -> assertThat(refused.status()).isEqualTo(408));
+        }
+    }
+
+    @Test
     void aProxyWithoutARoute_makesNoFileAbsent() {
         List<Consumer<BlockingMetroonClient>> calls = List.of(
                 client -> client.exists("/"),

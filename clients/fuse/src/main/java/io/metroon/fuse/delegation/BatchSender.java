@@ -55,7 +55,7 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
                                 || refused.is(ErrorCode.EAUTH))) {
                     throw unknown;
                 }
-                if (isOfProxy(refused)) {
+                if (refused.isOfProxy()) {
                     pause(refused);
                     continue;
                 }
@@ -74,11 +74,6 @@ final class BatchSender implements ToLongFunction<List<Operation>> {
 
     static boolean lacksRoom(RefusedException refused) {
         return refused.is(ErrorCode.ENOSPC) || refused.is(ErrorCode.EDQUOT);
-    }
-
-    /** Each refusal of a node names its cause. */
-    private static boolean isOfProxy(RefusedException refused) {
-        return refused.code().equals("HTTP" + refused.status());
     }
 
     private long commit(List<Operation> operations, @Nullable String key) {
