@@ -21,6 +21,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -126,7 +127,7 @@ final class Calls {
                 first += call.operations.size();
             }
         } else if (together.size() == 1) {
-            sendReleases(client, together.get(0), outcomes);
+            sendInnocent(client, together.get(0), outcomes);
         } else {
             together.forEach(call -> send(call.operations, call.handler));
         }
@@ -150,25 +151,29 @@ final class Calls {
     void send(MetroonClient through, List<Operation> operations, Consumer<List<Outcome>> handler) {
         execute(through, operations, outcomes -> {
             if (isRefusedAsAWhole(outcomes)) {
-                sendReleases(through, new Call(operations, handler), outcomes);
+                sendInnocent(through, new Call(operations, handler), outcomes);
             } else {
                 handler.accept(outcomes);
             }
         });
     }
 
-    /** Sends the unlocks and closes of a refused call without its other operations. */
-    private void sendReleases(MetroonClient through, Call call, List<Outcome> refusals) {
-        List<Operation> releases =
-                call.operations.stream().filter(Calls::releases).toList();
-        if (releases.isEmpty() || releases.size() == call.operations.size()) {
+    /** Sends the unlocks and closes of a refused call without its other operations. Its writes go with them if another may be malformed. */
+    private void sendInnocent(MetroonClient through, Call call, List<Outcome> refusals) {
+        Predicate<Operation> writesOrReleases = one -> one instanceof Operation.Write || releases(one);
+        Predicate<Operation> innocent = Waits.isRefusal(failure(refusals.get(0)), ErrorCode.EINVAL)
+                        && !call.operations.stream().allMatch(writesOrReleases)
+                ? writesOrReleases
+                : Calls::releases;
+        List<Operation> again = call.operations.stream().filter(innocent).toList();
+        if (again.isEmpty() || again.size() == call.operations.size()) {
             call.handler.accept(refusals);
             return;
         }
-        execute(through, releases, released -> {
-            Iterator<Outcome> next = released.iterator();
+        send(through, again, answered -> {
+            Iterator<Outcome> next = answered.iterator();
             List<Outcome> outcomes = new ArrayList<>();
-            call.operations.forEach(one -> outcomes.add(releases(one) ? next.next() : refusals.get(0)));
+            call.operations.forEach(one -> outcomes.add(innocent.test(one) ? next.next() : refusals.get(0)));
             call.handler.accept(outcomes);
         });
     }

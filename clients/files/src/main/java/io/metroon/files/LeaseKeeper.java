@@ -274,11 +274,11 @@ final class LeaseKeeper {
 
     /**
      * Takes the answer to an unlock or a close, and returns whether it must be sent again: it may not have arrived, the disk was too full even for
-     * that, or the login was refused. With a new token the lease goes on, and would keep the handle and its locks.
+     * that, or a login or a proxy refused it. With a new token the lease goes on, and would keep the handle and its locks.
      */
     boolean mustRepeat(Outcome outcome) {
         MetroonException failure = Calls.failure(outcome);
-        if (Waits.isRefusal(failure, ErrorCode.EAUTH)) {
+        if (Waits.wasTurnedAway(failure)) {
             pauseEndNanos = nanoClock.getAsLong() + RENEW_NANOS;
             return true;
         }

@@ -45,9 +45,8 @@ public final class OpenFile implements AutoCloseable {
 
     private static final long POLL_MILLIS_MAX = 50;
 
-    /** The refusals of a handle that say nothing about the file: a limit of leases or handles, a full disk, a token that may be replaced. */
-    private static final Set<ErrorCode> PASSING =
-            Set.of(ErrorCode.ENOSPC, ErrorCode.E2BIG, ErrorCode.EAGAIN, ErrorCode.EAUTH);
+    /** The refusals of a handle that say nothing about the file: a limit of leases or handles, or a full disk. */
+    private static final Set<ErrorCode> PASSING = Set.of(ErrorCode.ENOSPC, ErrorCode.E2BIG, ErrorCode.EAGAIN);
 
     private final OpenFiles files;
     private final Calls calls;
@@ -792,15 +791,19 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
-    /** Null if the owner has asked for no lock. */
+    /** Null if the owner has asked for no lock, or its locks have ended with the lease of another open. */
     private @Nullable CompletableFuture<List<Outcome>> sendUnlock(FileLocks.Owner owner, RangeLock range) {
         OpenFile through = file.locks.openOf(owner);
         if (through == null) {
             return null;
         }
+        OpenHandle held = Objects.requireNonNull(through.handle);
+        if (held.lease().fenced() != null && (handle == null || !handle.lease().equals(held.lease()))) {
+            // The refusal would be taken for the end of this open's lease.
+            return null;
+        }
         boolean whole = range.start() == 0 && range.end() == RangeLock.TO_THE_END;
         Runnable done = whole ? file.locks.releasesAll(owner) : () -> {};
-        OpenHandle held = Objects.requireNonNull(through.handle);
         Runnable settled = whole ? noteUnlock(held, owner) : () -> {};
         return sendLock(List.of(held.lock(range)), file.queue::barrier).thenApply(outcomes -> {
             if (Calls.failure(outcomes.get(0)) == null) {
@@ -835,7 +838,9 @@ public final class OpenFile implements AutoCloseable {
                     }
                     if (!(Waits.cause(failure) instanceof RefusedException refused)) {
                         files.holdSoon(this);
-                    } else if (refused.is(ErrorCode.ESTALE) || PASSING.stream().anyMatch(refused::is)) {
+                    } else if (refused.is(ErrorCode.ESTALE)
+                            || Waits.wasTurnedAway(refused)
+                            || PASSING.stream().anyMatch(refused::is)) {
                         files.holdLater(this);
                     }
                 })

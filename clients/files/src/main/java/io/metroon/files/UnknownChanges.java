@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The changes of content whose outcome has stayed unknown. A node that hung may still execute one, over later writes. So these wait until its
+ * The changes of content or locks whose outcome has stayed unknown. A node that hung may still execute one, over later writes. So these wait until its
  * idempotency key is <em>spent</em>: the cluster executes one request for each key, and gets an empty one with this key. Whichever comes first, the
  * change can't land afterwards.
  *
@@ -32,9 +32,7 @@ final class UnknownChanges {
 
     /** Takes the outcome of an operation. */
     void note(Operation operation, @Nullable MetroonException failure) {
-        if (failure instanceof OutcomeUnknownException unknown
-                && !unknown.key().isEmpty()
-                && changesContent(operation)) {
+        if (failure instanceof OutcomeUnknownException unknown && !unknown.key().isEmpty() && needsOrder(operation)) {
             keys.add(unknown.key());
         }
     }
@@ -52,14 +50,14 @@ final class UnknownChanges {
     /** Starts the request for these operations when no unknown change can land behind them. */
     <T> CompletableFuture<T> before(
             MetroonClient client, List<Operation> operations, Supplier<CompletableFuture<T>> request) {
-        // An unlock hands the file to its next writer.
-        boolean waits = !keys.isEmpty()
-                && operations.stream().anyMatch(one -> changesContent(one) || one instanceof LeaseOperation.Lock);
+        boolean waits = !keys.isEmpty() && operations.stream().anyMatch(UnknownChanges::needsOrder);
         return waits ? settle(client).thenCompose(settled -> request.get()) : request.get();
     }
 
-    private static boolean changesContent(Operation operation) {
-        return operation instanceof Operation.Write
+    /** An unlock hands the file to its next writer, and a late one would end a newer lock of its owner. */
+    private static boolean needsOrder(Operation operation) {
+        return operation instanceof LeaseOperation.Lock
+                || operation instanceof Operation.Write
                 || operation instanceof Operation.PunchHole
                 || operation instanceof Operation.Copy
                 || (operation instanceof Operation.SetAttributes set
@@ -92,7 +90,7 @@ final class UnknownChanges {
             return spend(client.within(left), key, deadlineNanos);
         }
         // An unlock or a close that waits here is repeated after no other refusal.
-        throw Waits.isRefusal(failure, ErrorCode.EAUTH) || Waits.isRefusal(failure, ErrorCode.ENOSPC)
+        throw Waits.wasTurnedAway(failure) || Waits.isRefusal(failure, ErrorCode.ENOSPC)
                 ? failure
                 : new UnavailableException("an earlier change may still land: " + failure.getMessage());
     }

@@ -89,4 +89,9 @@ final class Waits {
     static boolean isRefusal(@Nullable MetroonException failure, ErrorCode code) {
         return failure instanceof RefusedException refused && refused.is(code);
     }
+
+    /** Whether a login or a proxy has kept a request from the namespace. */
+    static boolean wasTurnedAway(@Nullable MetroonException failure) {
+        return failure instanceof RefusedException refused && (refused.is(ErrorCode.EAUTH) || refused.isOfProxy());
+    }
 }

@@ -333,6 +333,68 @@ class OpenFilesTest {
         return thread;
     }
 
+    @Test
+    void aMalformedCall_leavesTheWritesThatTravelWithIt() {
+        try (OpenFile file = files.open(A, CREATE)) {
+            file.write(0, text("kept"));
+            refused("EINVAL", () -> file.tryLock(new RangeLock(1, false, RangeLock.Type.EXCLUSIVE, 9, 0, 1)));
+        }
+        assertThat(direct.readString(A)).isEqualTo("kept");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"HTTP403", "403"})
+    void aCloseThatAProxyRefuses_isRepeatedAfterAPause(String code) {
+        try (OpenFile stays = files.open(A, CREATE)) {
+            OpenFile file = files.open(A, OpenOptions.READ_WRITE);
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.refuses = request -> Optional.of(new Relay.Refusal(403, code));
+            Throwable unused = catchThrowable(file::close);
+            relay.refuses = null;
+
+            nanos.addAndGet(LeaseKeeper.RENEW_NANOS);
+            files.tick();
+
+            await().until(() -> stays.tryLock(lock(2, RangeLock.Type.EXCLUSIVE)));
+        }
+    }
+
+    /** A process ends its record locks with the close of any descriptor of the file. */
+    @Test
+    void theUnlockOfAnOwnerFromBeforeAnEviction_leavesTheNextLeaseAlive() {
+        OpenFile old = files.open(A, CREATE);
+        old.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+        direct.leases().evict(direct.leases().list().get(0).id());
+
+        try (OpenFile other = files.open(B, CREATE);
+                OpenFile fresh = files.open(A, OpenOptions.READ_WRITE)) {
+            fresh.unlockAll(1, false);
+            other.write(0, text("new"));
+        }
+
+        assertThat(direct.readString(B)).isEqualTo("new");
+        refused("EFENCED", () -> old.unlockAll(1, false));
+        Throwable unused = catchThrowable(old::close);
+    }
+
+    @Test
+    @Tag("full")
+    void anUnlockThatStaysUnknown_doesNotEndALaterLock() {
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)));
+                OpenFile file = impatient.open(A, CREATE);
+                OpenFile rival = others.open(A, OpenOptions.READ_WRITE)) {
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            relay.holdChanges();
+            assertThatThrownBy(() -> file.unlockAll(1, false)).isInstanceOf(OutcomeUnknownException.class);
+            relay.passLaterRequests();
+
+            file.lock(lock(1, RangeLock.Type.EXCLUSIVE));
+            letHeldChangeArrive();
+
+            assertThat(rival.tryLock(lock(2, RangeLock.Type.EXCLUSIVE))).isFalse();
+        }
+    }
+
     /** A time that can't be sent has a request refused as a whole, as a low disk has one with a write. */
     @Test
     void aRequestThatIsRefusedAsAWhole_stillUnlocksAndCloses() {
