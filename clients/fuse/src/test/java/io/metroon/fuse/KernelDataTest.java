@@ -318,23 +318,46 @@ class KernelDataTest {
     /** After an ESTALE the kernel follows /proc/self/fd to the same node, and a path to what has the name now. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void aFileThatAnotherMachineHasReplaced_isOpenedAgainThroughProc_andNotByItsName(boolean feedHangs) {
-        rest.putContent("/f", "old");
-        Descriptor first = open(ModelKernel.O_RDWR);
+    void aFileThatAnotherMachineHasReplaced_isOpenedAgainThroughProc(boolean asRoot) {
+        Caller caller = asRoot ? Machine.ROOT : Machine.NOBODY;
+        Descriptor first = replacedWhileOpen(caller);
         machine.catchUp();
-        machine.feed.hold();
-        rest.delete("/f");
-        rest.putContent("/f", "new");
-        if (!feedHangs) {
-            machine.catchUp();
-        }
-        assertThat(kernel.readFile(Machine.ROOT, "f")).isEqualTo("new");
 
         Descriptor again = kernel.openThroughProc(first, ModelKernel.O_RDONLY);
         kernel.close(first);
 
         assertThat(kernel.read(again)).isEqualTo("old");
-        assertThat(kernel.readFile(Machine.ROOT, "f")).isEqualTo("new");
+        assertThat(kernel.readFile(caller, "f")).isEqualTo("new");
+    }
+
+    /** With RESOLVE_CACHED the kernel gives the second walk up, and the program opens the cached name again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aReplacedFileWhoseNameTheKernelMayHave_isNotOpenedAgain(boolean feedArrives) {
+        CompletableFuture<Boolean> dropped = new CompletableFuture<>();
+        Descriptor first = replacedWhileOpen(Machine.ROOT);
+        kernel.onDroppedName = dropped::join;
+        try {
+            if (feedArrives) {
+                machine.catchUp();
+            }
+
+            assertThatThrownBy(() -> kernel.openThroughProc(first, ModelKernel.O_RDONLY))
+                    .hasMessage("ESTALE");
+        } finally {
+            dropped.complete(true);
+        }
+    }
+
+    private Descriptor replacedWhileOpen(Caller caller) {
+        kernel.writeFile(Machine.ROOT, "f", "old");
+        kernel.chmod(Machine.ROOT, "f", 0666);
+        Descriptor file = kernel.open(caller, "f", ModelKernel.O_RDWR);
+        machine.catchUp();
+        machine.feed.hold();
+        rest.delete("/f");
+        rest.putContent("/f", "new");
+        return file;
     }
 
     @Test

@@ -38,6 +38,7 @@ import io.metroon.fuse.plain.Request;
 import java.nio.file.Files;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +62,8 @@ public final class CurrentPaths extends Translating<Caller, Request> {
     private static final int WRITE = 2;
     private static final int WRITE_AND_SEARCH = 3;
     private static final int EXECUTE = 1;
+    private static final long LOOK_NANOS = 1_000_000;
+    private static final int LOOKS_MAX = 200;
 
     private final EarlyOpens files;
     private final Cache cache;
@@ -551,12 +554,31 @@ public final class CurrentPaths extends Translating<Caller, Request> {
             return periods.serving(() -> checked(caller, ends, walk, need, request -> answer.apply(request, walk)));
         } catch (ErrnoException failed) {
             if (failed.errno() == Errno.ESTALE) {
-                walks.expect(caller, ends, Refused.REQUEST, walk);
+                walks.expect(
+                        caller, ends, awaitNameless(ends.get(0).node()) ? Refused.NAMELESS : Refused.REQUEST, walk);
             }
             throw failed;
         } finally {
             files.cancel(caller);
         }
+    }
+
+    /**
+     * Whether an open file is gone, and the kernel has dropped its names. Without that, a request that asks for no name proves nothing: the
+     * kernel may have given the second walk up, and a later call have come by the cached name.
+     */
+    private boolean awaitNameless(Node file) {
+        if (!openFiles.contain(file) || !cache.isGone(file)) {
+            return false;
+        }
+        long known = cache.clock.nanos();
+        for (int look = 0; periods.namesDroppedUntil() - known < 0; look++) {
+            if (look == LOOKS_MAX) {
+                return false;
+            }
+            LockSupport.parkNanos(LOOK_NANOS);
+        }
+        return true;
     }
 
     private <T> T checked(Caller caller, List<End> ends, Evidence walk, Need need, Function<Request, T> answer) {

@@ -42,6 +42,8 @@ final class SecondWalks {
     /** What has got ESTALE. */
     enum Refused {
         REQUEST,
+        /** A request for a file to which no name in the kernel leads any more. */
+        NAMELESS,
         LOOKUP,
         /** A lookup that may have been the check of a cached name. The kernel then repeats only the lookup. */
         REVALIDATION
@@ -61,7 +63,7 @@ final class SecondWalks {
      * @param repeats whether it ends where that request ended
      * @param renewed whether the kernel has checked the rights on its way since such an ESTALE
      * @param straight whether it is sure to be that request again, unless the kernel has learned of other rights or entries
-     * @param passedNoName whether it is that request again, and has asked for no name on its way
+     * @param passedNoName whether it is a {@link Refused#NAMELESS} one again, and has asked for no name on its way
      */
     record Evidence(
             boolean maybeSecond,
@@ -127,7 +129,12 @@ final class SecondWalks {
     /** For a lookup. It needs less proof than a change, since it only passes on that a name is missing. */
     synchronized Evidence before(Caller caller, Node directory, Octets name) {
         List<Walk> walks = of(caller);
-        return evidence(walks, walk -> walk.refused == Refused.REQUEST || walk.endsAt(directory, name), List.of());
+        return evidence(
+                walks,
+                walk -> walk.refused == Refused.REQUEST
+                        || walk.refused == Refused.NAMELESS
+                        || walk.endsAt(directory, name),
+                List.of());
     }
 
     /** Takes the result of a lookup; null if it has failed. */
@@ -198,9 +205,9 @@ final class SecondWalks {
                         || walks.get(0).caller.pid() != 0
                         || ends.stream().allMatch(end -> proofs.stream().anyMatch(proof -> proof.node == end.node())),
                 same.stream().anyMatch(walk -> walk.straight),
-                !same.isEmpty()
-                        && walks.stream()
-                                .allMatch(walk -> walk.straight && walk.lookups.isEmpty() && !walk.endLookedUp),
+                same.stream()
+                        .anyMatch(walk ->
+                                walk.refused == Refused.NAMELESS && walk.lookups.isEmpty() && !walk.endLookedUp),
                 node -> proofs.stream().anyMatch(proof -> proof.covers(node)));
     }
 }
