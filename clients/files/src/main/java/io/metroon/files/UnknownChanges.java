@@ -10,9 +10,13 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +33,9 @@ final class UnknownChanges {
     private static final Operation NOTHING = new LeaseOperation.End(1);
 
     private final Set<String> keys = ConcurrentHashMap.newKeySet();
+
+    /** The requests that spend the keys. All who wait share them, since an outage can leave a key and a waiting unlock for each file. */
+    private final AtomicReference<CompletableFuture<Void>> round = new AtomicReference<>(Calls.NOTHING);
 
     /** Takes the outcome of an operation. */
     void note(Operation operation, @Nullable MetroonException failure) {
@@ -67,9 +74,46 @@ final class UnknownChanges {
 
     /** Completes when none so far can land any more. Its failure is never an unknown outcome, since nothing has changed. */
     CompletableFuture<Void> settle(MetroonClient client) {
+        CompletableFuture<Void> running = Objects.requireNonNull(round.get());
+        if (running.isDone()) {
+            return joinRound(client);
+        }
+        // The running round may lack newer keys, and its time ends sooner.
+        return running.exceptionally(ofOthers -> null)
+                .thenCompose(ended -> joinRound(client))
+                .orTimeout(client.timeout().toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        failure instanceof TimeoutException ? mayStillLand("no node has answered") : failure));
+    }
+
+    /** Starts a round unless another caller just has. */
+    private CompletableFuture<Void> joinRound(MetroonClient client) {
+        CompletableFuture<Void> own = new CompletableFuture<>();
+        CompletableFuture<Void> last = Objects.requireNonNull(round.get());
+        if (!last.isDone()) {
+            return last.copy();
+        }
+        if (!round.compareAndSet(last, own)) {
+            return joinRound(client);
+        }
+        var unused = Calls.NOTHING.thenCompose(now -> spendAll(client)).whenComplete((spent, failure) -> {
+            if (failure == null) {
+                own.complete(null);
+            } else {
+                own.completeExceptionally(failure);
+            }
+        });
+        return own.copy();
+    }
+
+    private CompletableFuture<Void> spendAll(MetroonClient client) {
         long deadlineNanos = System.nanoTime() + client.timeout().toNanos();
         return CompletableFuture.allOf(
                 keys.stream().map(key -> spend(client, key, deadlineNanos)).toArray(CompletableFuture[]::new));
+    }
+
+    private static UnavailableException mayStillLand(@Nullable String reason) {
+        return new UnavailableException("an earlier change may still land: " + reason);
     }
 
     private CompletableFuture<Void> spend(MetroonClient client, String key, long deadlineNanos) {
@@ -92,7 +136,7 @@ final class UnknownChanges {
         // An unlock or a close that waits here is repeated after no other refusal.
         throw Waits.wasTurnedAway(failure) || Waits.isRefusal(failure, ErrorCode.ENOSPC)
                 ? failure
-                : new UnavailableException("an earlier change may still land: " + failure.getMessage());
+                : mayStillLand(failure.getMessage());
     }
 
     private static boolean isSpent(@Nullable Throwable failure) {

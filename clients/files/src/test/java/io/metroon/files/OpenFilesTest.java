@@ -395,6 +395,34 @@ class OpenFilesTest {
         }
     }
 
+    @Test
+    @Tag("full")
+    void manyUnknownUnlocks_areSpentOnceEach() {
+        int count = 30;
+        try (OpenFiles impatient = over(client.within(Duration.ofSeconds(2)))) {
+            List<OpenFile> locked = IntStream.range(0, count)
+                    .mapToObj(i -> impatient.open(MetroonPath.of("/" + i), CREATE))
+                    .toList();
+            locked.forEach(file -> file.lock(lock(1, RangeLock.Type.EXCLUSIVE)));
+            relay.losesRequests = true;
+            locked.stream()
+                    .map(file -> CompletableFuture.supplyAsync(
+                            () -> catchThrowable(file::close), task -> new Thread(task).start()))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            relay.losesRequests = false;
+            long sent = client.requestsSent();
+
+            await().until(() -> {
+                nanos.addAndGet(LeaseKeeper.RENEW_NANOS);
+                impatient.tick();
+                return direct.leases().list().stream().allMatch(lease -> lease.handles() == 0);
+            });
+
+            assertThat(client.requestsSent() - sent).isLessThan(5L * count);
+        }
+    }
+
     /** A time that can't be sent has a request refused as a whole, as a low disk has one with a write. */
     @Test
     void aRequestThatIsRefusedAsAWhole_stillUnlocksAndCloses() {
