@@ -1,5 +1,6 @@
 package io.metroon.client;
 
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Objects;
@@ -128,15 +129,22 @@ final class RetryingSender {
                         .exceptionallyCompose(
                                 lost -> CompletableFuture.failedFuture(download.failure(Pending.cause(lost)))),
                 download::advanced,
+                () -> false,
                 () -> false);
     }
 
     private CompletableFuture<HttpReply> stream(
-            HttpCall call, Duration timeout, Exchange exchange, BooleanSupplier progressed, BooleanSupplier readAll) {
+            HttpCall call,
+            Duration timeout,
+            Exchange exchange,
+            BooleanSupplier progressed,
+            BooleanSupplier readAll,
+            BooleanSupplier unopened) {
         Attempts attempts = new Attempts(call, deadline(timeout), exchange);
         attempts.timeout = timeout;
         attempts.progressed = progressed;
         attempts.readAll = readAll;
+        attempts.unopened = unopened;
         attempts.next();
         return attempts.answer;
     }
@@ -158,13 +166,22 @@ final class RetryingSender {
     CompletableFuture<HttpReply> upload(HttpCall call, Duration timeout, ContentSource source, Executor reader) {
         AtomicInteger restarts = new AtomicInteger();
         AtomicBoolean readAll = new AtomicBoolean();
-        ContentSource watched = ContentUpload.onEnd(source, () -> readAll.set(true));
+        AtomicBoolean unopened = new AtomicBoolean();
+        ContentSource watched = ContentUpload.onEnd(
+                () -> {
+                    unopened.set(true);
+                    InputStream content = source.open();
+                    unopened.set(false);
+                    return content;
+                },
+                () -> readAll.set(true));
         return stream(
                 call,
                 timeout,
                 (to, whole, attemptTimeout) -> transport.upload(to, whole, CONTENT_IDLE, watched, reader),
                 () -> restarts.incrementAndGet() <= RESTARTS_MAX,
-                readAll::get);
+                readAll::get,
+                unopened::get);
     }
 
     /** Sends a request to one endpoint. */
@@ -187,6 +204,9 @@ final class RetryingSender {
 
         /** Whether an attempt has read all of an upload's source. No node stores a part. */
         private BooleanSupplier readAll = () -> false;
+
+        /** Whether the last attempt could not open an upload's source. */
+        private BooleanSupplier unopened = () -> false;
 
         /** Twice the time of the last attempt that timed out: the node may only have been slow. */
         private long backoffNanos;
@@ -377,7 +397,10 @@ final class RetryingSender {
                 giveUp();
                 return;
             }
-            if (failure instanceof UncheckedIOException && stalled != null && !maybeHappened) {
+            if (failure instanceof UncheckedIOException
+                    && stalled != null
+                    && unopened.getAsBoolean()
+                    && !maybeHappened) {
                 // The source can't be read again, and only the node knows why that was needed.
                 answer.complete(stalled);
                 return;
