@@ -120,7 +120,9 @@ record Handovers(OpenFiles files, Calls calls) {
             for (int i = 0; i < some.size(); i++) {
                 MetroonException failure = Calls.failure(answers.get(i));
                 // A close without an answer may have arrived.
-                boolean closed = some.get(i).onlyUnlocks() && failure instanceof RefusedException;
+                boolean closed = some.get(i).onlyUnlocks()
+                        && failure instanceof RefusedException
+                        && !Waits.wasTurnedAway(failure);
                 if (!closed && !Waits.isRefusal(failure, ErrorCode.EFENCED)) {
                     Outcome.Done done = answers.get(i).done();
                     found.put(some.get(i), done.entry());

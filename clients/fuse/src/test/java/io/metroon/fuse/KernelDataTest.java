@@ -349,6 +349,26 @@ class KernelDataTest {
         }
     }
 
+    @Test
+    void aLaterDropThatWaits_holdsUpNoOpenThroughProc() {
+        CompletableFuture<Boolean> dropped = new CompletableFuture<>();
+        kernel.mkdir(Machine.ROOT, "d");
+        kernel.writeFile(Machine.ROOT, "d/other", "");
+        Descriptor first = replacedWhileOpen(Machine.ROOT);
+        machine.catchUp();
+        kernel.close(kernel.openThroughProc(first, ModelKernel.O_RDONLY));
+        kernel.onDroppedName = dropped::join;
+        try {
+            rest.delete("/d/other");
+            machine.catchUp();
+
+            assertThat(kernel.read(kernel.openThroughProc(first, ModelKernel.O_RDONLY)))
+                    .isEqualTo("old");
+        } finally {
+            dropped.complete(true);
+        }
+    }
+
     private Descriptor replacedWhileOpen(Caller caller) {
         kernel.writeFile(Machine.ROOT, "f", "old");
         kernel.chmod(Machine.ROOT, "f", 0666);

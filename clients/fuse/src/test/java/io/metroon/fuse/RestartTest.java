@@ -931,12 +931,14 @@ class RestartTest {
         }
     }
 
-    @Test
-    void releasesWhoseLoginIsRefusedAfterACrash_areLeftToTheNextProcess() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"401, EAUTH", "403, HTTP403"})
+    void releasesThatALoginOrAProxyRefusesAfterACrash_areLeftToTheNextProcess(int status, String code)
+            throws IOException {
         try (Machine here = impatientMount()) {
             loseAnUnlock(here);
             assertThatThrownBy(() -> here.crashAndWaitLonger(
-                            () -> refuseReleases(here, Integer.MAX_VALUE, new Relay.Refusal(401, "EAUTH"))))
+                            () -> refuseReleases(here, Integer.MAX_VALUE, new Relay.Refusal(status, code))))
                     .hasCauseInstanceOf(RefusedException.class);
 
             here.restart(true, () -> here.network.refuses = null);

@@ -571,8 +571,7 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         if (!openFiles.contain(file) || !cache.isGone(file)) {
             return false;
         }
-        long known = cache.clock.nanos();
-        for (int look = 0; periods.namesDroppedUntil() - known < 0; look++) {
+        for (int look = 0; hasMoved(file, Evidence.NONE, periods.namesDroppedUntil()); look++) {
             if (look == LOOKS_MAX) {
                 return false;
             }

@@ -98,7 +98,7 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
         return new CrashedLeases(valid, kept, holders);
     }
 
-    /** Those whose operation the cluster has not refused. Any other failure is thrown, and so is a refusal that says nothing about the operation: for the login or a full disk. */
+    /** Those whose operation the cluster has not refused. Any other failure is thrown, and so is a refusal that says nothing about the operation: of a proxy, for the login or a full disk. */
     private static <T> List<T> accepted(BlockingMetroonClient client, List<T> all, Function<T, Operation> operation) {
         List<T> accepted = new ArrayList<>();
         for (int first = 0; first < all.size(); first += BATCH_MAX) {
@@ -108,6 +108,7 @@ record CrashedLeases(Set<Long> valid, long kept, List<Descriptor> holders) {
                 if (!(answers.get(i) instanceof Outcome.Failed failed)) {
                     accepted.add(some.get(i));
                 } else if (!(failed.cause() instanceof RefusedException refused)
+                        || refused.isOfProxy()
                         || refused.is(ErrorCode.EAUTH)
                         || refused.is(ErrorCode.ENOSPC)) {
                     throw failed.cause();
