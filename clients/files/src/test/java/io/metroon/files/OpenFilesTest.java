@@ -413,8 +413,8 @@ class OpenFilesTest {
             relay.losesRequests = false;
             long sent = client.requestsSent();
 
-            await().until(() -> {
-                nanos.addAndGet(LeaseKeeper.RENEW_NANOS);
+            nanos.addAndGet(LeaseKeeper.RENEW_NANOS);
+            await().atMost(Duration.ofMinutes(1)).until(() -> {
                 impatient.tick();
                 return direct.leases().list().stream().allMatch(lease -> lease.handles() == 0);
             });

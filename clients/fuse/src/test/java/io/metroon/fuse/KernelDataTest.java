@@ -26,7 +26,9 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
@@ -238,32 +240,38 @@ class KernelDataTest {
             kernel.writeFile(Machine.ROOT, directory + "/name", "old");
             kernel.writeFile(Machine.ROOT, directory + "/open", "old");
         }
-        kernel.open(Machine.ROOT, "busy/open", ModelKernel.O_RDONLY);
-        kernel.open(Machine.ROOT, "other/open", ModelKernel.O_RDONLY);
+        Set<Long> busy = places("busy");
+        Set<Long> other = places("other");
         machine.catchUp();
         CompletableFuture<Boolean> answered = new CompletableFuture<>();
-        AtomicLong names = new AtomicLong();
-        AtomicLong pages = new AtomicLong();
-        kernel.onDroppedName = () -> waitAtFirst(names, answered);
-        kernel.onDroppedPages = () -> waitAtFirst(pages, answered);
+        Set<Long> begun = ConcurrentHashMap.newKeySet();
+        kernel.onDropAt = place -> {
+            begun.add(place);
+            if (busy.contains(place)) {
+                answered.join();
+            }
+        };
         try {
             rest.delete("/busy/name");
             rest.putContent("/busy/open", "new");
-            await().until(() -> names.get() == 1 && pages.get() == 1);
+            await().atMost(Duration.ofSeconds(30)).until(() -> begun.containsAll(busy));
+            begun.clear();
 
             rest.delete("/other/name");
             rest.putContent("/other/open", "new");
 
-            await().until(() -> names.get() > 1 && pages.get() > 1);
+            await().atMost(Duration.ofSeconds(30)).until(() -> begun.containsAll(other));
         } finally {
             answered.complete(true);
         }
     }
 
-    private static void waitAtFirst(AtomicLong calls, CompletableFuture<Boolean> end) {
-        if (calls.incrementAndGet() == 1) {
-            end.join();
-        }
+    /** The nodes of a directory, and of a file in it that this opens. */
+    private Set<Long> places(String directory) {
+        return Set.of(
+                Operations.ROOT + kernel.stat(Machine.ROOT, directory).inode(),
+                kernel.open(Machine.ROOT, directory + "/open", ModelKernel.O_RDONLY)
+                        .node());
     }
 
     /** A drop makes the kernel write mapped pages back. */
@@ -323,7 +331,7 @@ class KernelDataTest {
         Descriptor first = replacedWhileOpen(caller);
         machine.catchUp();
 
-        Descriptor again = kernel.openThroughProc(first, ModelKernel.O_RDONLY);
+        Descriptor again = openOnceNameless(first);
         kernel.close(first);
 
         assertThat(kernel.read(again)).isEqualTo("old");
@@ -356,7 +364,7 @@ class KernelDataTest {
         kernel.writeFile(Machine.ROOT, "d/other", "");
         Descriptor first = replacedWhileOpen(Machine.ROOT);
         machine.catchUp();
-        kernel.close(kernel.openThroughProc(first, ModelKernel.O_RDONLY));
+        kernel.close(openOnceNameless(first));
         kernel.onDroppedName = dropped::join;
         try {
             rest.delete("/d/other");
@@ -367,6 +375,14 @@ class KernelDataTest {
         } finally {
             dropped.complete(true);
         }
+    }
+
+    /** The mount waits only a moment for its drop of the name. */
+    private Descriptor openOnceNameless(Descriptor first) {
+        return await().pollInSameThread()
+                .atMost(Duration.ofSeconds(30))
+                .ignoreException(ErrnoException.class)
+                .until(() -> kernel.openThroughProc(first, ModelKernel.O_RDONLY), file -> true);
     }
 
     private Descriptor replacedWhileOpen(Caller caller) {

@@ -39,6 +39,7 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -78,6 +79,9 @@ final class ModelKernel implements KernelCache, Host {
     volatile Runnable onDroppedPages = () -> {};
     volatile Runnable onDroppedPagesFrom = () -> {};
     volatile Runnable onDroppedName = () -> {};
+    /** Gets the file of dropped pages, or the directory of a dropped name. */
+    volatile LongConsumer onDropAt = place -> {};
+
     final Set<Long> droppedAttributes = ConcurrentHashMap.newKeySet();
     final Set<Long> droppedPages = ConcurrentHashMap.newKeySet();
     final Queue<String> pageNotices = new ConcurrentLinkedQueue<>();
@@ -132,6 +136,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropPages(long node) {
+        onDropAt.accept(node);
         onDroppedPages.run();
         pages.remove(node);
         droppedPages.add(node);
@@ -152,6 +157,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void dropName(long directory, byte[] name, boolean gone) {
+        onDropAt.accept(directory);
         onDroppedName.run();
         notifications.add(() -> names.remove(new Name(directory, new String(name, UTF_8))));
     }

@@ -571,6 +571,10 @@ public final class CurrentPaths extends Translating<Caller, Request> {
         if (!openFiles.contain(file) || !cache.isGone(file)) {
             return false;
         }
+        // The time of a move tells nothing of a second way, nor of the names of an earlier process.
+        if (cache.kernelLinks(file).size() > 1 || takeover.isAfter(periods.walksUnsureSince())) {
+            return false;
+        }
         for (int look = 0; hasMoved(file, Evidence.NONE, periods.namesDroppedUntil()); look++) {
             if (look == LOOKS_MAX) {
                 return false;
