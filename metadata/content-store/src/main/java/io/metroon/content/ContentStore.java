@@ -136,7 +136,7 @@ public interface ContentStore extends AutoCloseable {
         /** Waits until this many more bytes may be read. */
         void before(int bytes) throws InterruptedException;
 
-        /** Chunks that were written within this time may be left to a later scrub. */
+        /** Chunks that were written within this time may be left to a later scrub, unless they are known to be damaged. */
         default long freshMillis() {
             return 0;
         }

@@ -269,7 +269,7 @@ final class EmbeddedContentStore implements ContentStore {
         Scrub scrub = Scrub.NONE;
         HeldChunks held = new HeldChunks(firstByte, holdings);
         for (Chunk chunk = held.next(); chunk != null; chunk = held.next()) {
-            if (disks.isFresh(chunk, pace.freshMillis())) {
+            if (disks.isFresh(chunk, pace.freshMillis()) && !disks.isKnownDamaged(chunk)) {
                 continue;
             }
             try {

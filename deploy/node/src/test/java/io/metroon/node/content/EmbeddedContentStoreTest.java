@@ -112,6 +112,28 @@ class EmbeddedContentStoreTest extends ContentStoreContract {
         }
     }
 
+    /** A part without a finding would end the alarm. */
+    @Test
+    void theScrub_countsKnownDamage_alsoInAFreshFile() throws IOException {
+        Chunk chunk = chunk(bytes(100));
+        await(store.put(chunk, bytes(100)));
+        holdings().hold(chunk);
+        replace(chunk, new byte[(int) Files.size(path(chunk))]);
+        int part = chunk.hash()[0] & 0xFF;
+        assertThat(store.scrub(part, holdings(), length -> {}).damaged()).isOne();
+        ContentStore.Pace skipsFresh = new ContentStore.Pace() {
+            @Override
+            public void before(int length) {}
+
+            @Override
+            public long freshMillis() {
+                return 3_600_000;
+            }
+        };
+
+        assertThat(store.scrub(part, holdings(), skipsFresh).damaged()).isOne();
+    }
+
     @Test
     void theScrub_skipsFreshChunks_andSlowsDownWhileOthersAreWritten() throws IOException {
         Chunk chunk = chunk(bytes(100));
