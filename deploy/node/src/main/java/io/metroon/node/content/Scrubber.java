@@ -3,6 +3,7 @@ package io.metroon.node.content;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStore.Scrub;
 import io.metroon.content.HeldChunks;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeDirectory;
@@ -16,9 +17,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads chunks back at a limited rate to find damage. Many terabytes take longer than a node runs, so it notes its place and what it has found. For one thread. */
 final class Scrubber implements ContentStore.Pace {
+    private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);
     private static final int UNKNOWN = -1;
     private static final long POSITION_NANOS = TimeUnit.MINUTES.toNanos(1);
     private static final int FRESH_SWEEPS = 5;
@@ -90,8 +94,10 @@ final class Scrubber implements ContentStore.Pace {
     /** Goes on to the last part. It stops earlier at a part that this node can't read now, and the next round begins there. */
     void round() throws IOException {
         if (next == UNKNOWN) {
-            byte[] bytes = Files.exists(position) ? Files.readAllBytes(position) : new byte[0];
-            noted = bytes.length == 1 ? bytes[0] & 0xFF : 0;
+            withPosition(() -> {
+                byte[] bytes = Files.exists(position) ? Files.readAllBytes(position) : new byte[0];
+                noted = bytes.length == 1 ? bytes[0] & 0xFF : 0;
+            });
             next = noted;
         }
         allSound = false;
@@ -110,7 +116,7 @@ final class Scrubber implements ContentStore.Pace {
         }
         next = 0;
         allSound = sound;
-        Files.deleteIfExists(position);
+        withPosition(() -> Files.deleteIfExists(position));
         noted = 0;
     }
 
@@ -138,11 +144,25 @@ final class Scrubber implements ContentStore.Pace {
         return whole ? Optional.of(found) : Optional.empty();
     }
 
-    private void notePosition() throws IOException {
+    private void notePosition() {
         if (next != noted && System.nanoTime() - notedNanos > POSITION_NANOS) {
             notedNanos = System.nanoTime();
-            Files.write(position, new byte[] {(byte) next});
-            noted = next;
+            withPosition(() -> {
+                Files.write(position, new byte[] {(byte) next});
+                noted = next;
+            });
+        }
+    }
+
+    /** The file is on the disk of the log, which may be full while those of the chunks are sound. */
+    private void withPosition(Transfers.Transfer access) {
+        try {
+            access.run();
+        } catch (IOException e) {
+            LOG.warn(
+                    "{} can't be used ({}), so after a restart the scrub may read chunks again",
+                    position,
+                    e.toString());
         }
     }
 

@@ -72,6 +72,15 @@ class ScrubberTest {
     }
 
     @Test
+    void aPositionThatCannotBeReadOrDeleted_stopsNoRound() throws IOException {
+        Files.createDirectories(directory.resolve("scrub-position/in-the-way"));
+
+        scrubber(MINUTE).round();
+
+        assertThat(partsRead).isEqualTo(parts(0, Backlog.PARTS));
+    }
+
+    @Test
     void afterARoundThatBeganBeforeARestart_thePauseIsOneSweep() throws IOException {
         Files.write(directory.resolve("scrub-position"), new byte[] {(byte) 0x80});
         Scrubber scrubber = scrubber(MINUTE);
