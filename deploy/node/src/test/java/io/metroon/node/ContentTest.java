@@ -2,7 +2,9 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.content.ChunkFormat;
 import io.metroon.content.Hashes;
+import io.metroon.namespace.model.Chunk;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
@@ -281,6 +283,32 @@ class ContentTest {
             }
         });
         awaitChunks(2, 3);
+    }
+
+    /** As after an error in the memory of the node that took the upload, between the hash and the checksums. */
+    @Test
+    @Tag("full")
+    void aChunkWithTheWrongHash_isNotRepairedFromAnEqualCopy_orPacked() throws IOException {
+        put(1, "/f", bytes(CHUNK));
+        awaitChunks(1, 1, 2, 3);
+        Path first = chunks(1).get(0);
+        Chunk chunk = Chunk.named(first.getFileName().toString(), CHUNK);
+        byte[] wrong = ChunkFormat.encode(chunk, new byte[CHUNK]);
+        for (int node = 1; node <= 3; node++) {
+            Files.write(chunks(node).get(0), wrong);
+        }
+        send(1, "PATCH", "/v1/content/f?offset=0&hole=" + (CHUNK - 100_000), new byte[0]);
+        // A wrong checksum, so that the first read finds damage before any scrub.
+        wrong[wrong.length - 1] ^= 1;
+        Files.write(first, wrong);
+
+        assertThat(send(1, "GET", "/v1/content/f?offset=" + (CHUNK - 10), new byte[0])
+                        .statusCode())
+                .isEqualTo(500);
+        Awaitility.await().during(Duration.ofSeconds(3)).untilAsserted(() -> {
+            assertThat(chunks(1)).containsExactly(first);
+            assertThat(content(1).resolve("damaged").resolve(chunk.name())).exists();
+        });
     }
 
     /** The disk has also damaged an earlier entry of the log, so the node doesn't know the chunk until a peer is back. */

@@ -23,8 +23,8 @@ import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * final name is complete and durable: it is written to a temporary file, synced and renamed, and the directory is
  * synced. Temporary files left by a crash are deleted at the next start.
  *
- * <p>A damaged file stays, since its other blocks may be the last copy. An empty file {@code damaged/NAME} records the damage until a read
- * of the whole chunk succeeds. Thread-safe. Every method but {@link #readFromMemory} blocks on the disk.
+ * <p>A damaged file stays, since its other blocks may be the last copy. A file {@code damaged/NAME} records the damage until a read
+ * of the whole chunk succeeds. It is empty unless the hash was wrong despite right checksums: then no block is read. Thread-safe. Every method but {@link #readFromMemory} blocks on the disk.
  */
 public final class ChunkDirectory {
     private static final String UNFINISHED = "unfinished";
@@ -52,7 +52,9 @@ public final class ChunkDirectory {
 
     private final Path root;
     private final Disk disk;
-    private final Set<String> damaged = ConcurrentHashMap.newKeySet();
+    /** By name, whether the hash was wrong. */
+    private final Map<String, Boolean> damaged = new ConcurrentHashMap<>();
+
     private final AtomicLong writes = new AtomicLong();
     private volatile boolean hasMoreDamage;
 
@@ -87,7 +89,8 @@ public final class ChunkDirectory {
     public static ChunkDirectory at(Path root, Disk disk) {
         ChunkDirectory directory = new ChunkDirectory(root, disk);
         try (DirectoryStream<Path> marks = Files.newDirectoryStream(root.resolve(DAMAGED))) {
-            marks.forEach(mark -> directory.remember(String.valueOf(mark.getFileName())));
+            marks.forEach(mark -> directory.remember(
+                    String.valueOf(mark.getFileName()), mark.toFile().length() > 0));
         } catch (NoSuchFileException none) {
             // Nothing was ever damaged.
         } catch (IOException | DirectoryIteratorException e) {
@@ -139,28 +142,39 @@ public final class ChunkDirectory {
 
     /** Whether a read has found the file of a chunk damaged, and nothing has repaired it since. */
     public boolean isKnownDamaged(Chunk chunk) {
-        return (!damaged.isEmpty() && damaged.contains(chunk.name())) || (hasMoreDamage && Files.exists(mark(chunk)));
+        return (!damaged.isEmpty() && damaged.containsKey(chunk.name()))
+                || (hasMoreDamage && Files.exists(mark(chunk)));
+    }
+
+    private boolean hasWrongHash(Chunk chunk) {
+        return (!damaged.isEmpty() && damaged.getOrDefault(chunk.name(), false))
+                || (hasMoreDamage && mark(chunk).toFile().length() > 0);
     }
 
     private Path mark(Chunk chunk) {
         return root.resolve(DAMAGED).resolve(chunk.name());
     }
 
-    private void remember(String name) {
-        if (damaged.size() < DAMAGED_MAX) {
-            damaged.add(name);
+    private void remember(String name, boolean wrongHash) {
+        if (damaged.size() < DAMAGED_MAX || damaged.containsKey(name)) {
+            damaged.put(name, wrongHash);
         } else {
             hasMoreDamage = true;
         }
     }
 
-    private void markDamaged(Chunk chunk) {
-        if (!isKnownDamaged(chunk)) {
-            remember(chunk.name());
+    private void markDamaged(Chunk chunk, boolean wrongHash) {
+        if (wrongHash ? !hasWrongHash(chunk) : !isKnownDamaged(chunk)) {
+            remember(chunk.name(), wrongHash);
             attempt(() -> {
                 disk.requireMounted();
                 Files.createDirectories(root.resolve(DAMAGED));
-                Files.write(mark(chunk), new byte[0]);
+                Files.writeString(
+                        mark(chunk),
+                        wrongHash ? "wrong hash\n" : "",
+                        StandardOpenOption.CREATE,
+                        StandardOpenOption.WRITE,
+                        StandardOpenOption.SYNC);
                 sync(root.resolve(DAMAGED));
                 sync(root);
             });
@@ -170,6 +184,8 @@ public final class ChunkDirectory {
     /** Not synced: a mark that reappears costs one read. */
     private void unmark(Chunk chunk) {
         if (isKnownDamaged(chunk)) {
+            // It may be of the file that was replaced.
+            MappedChunks.OF_PROCESS.remove(root, chunk);
             attempt(() -> Files.deleteIfExists(mark(chunk)));
             damaged.remove(chunk.name());
         }
@@ -297,6 +313,8 @@ public final class ChunkDirectory {
         try (FileChannel channel = FileChannel.open(path(chunk), StandardOpenOption.READ)) {
             if (channel.size() != ChunkFormat.fileBytes(chunk.length())) {
                 throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the file has the wrong length");
+            } else if (hasWrongHash(chunk)) {
+                throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the bytes have the wrong hash");
             }
             bytes = read(chunk, offset, length, channel);
             if (isSmall(chunk, length)) {
@@ -312,6 +330,8 @@ public final class ChunkDirectory {
     public byte @Nullable [] readFromMemory(Chunk chunk, int offset, int length) {
         try {
             return isSmall(chunk, length)
+                            && !hasMoreDamage
+                            && !hasWrongHash(chunk)
                             && MappedChunks.OF_PROCESS.copy(
                                     root,
                                     chunk,
@@ -348,13 +368,13 @@ public final class ChunkDirectory {
         if (failure instanceof NoSuchFileException) {
             return new ContentStoreException(Kind.MISSING, "chunk " + chunk + " is missing on this node");
         } else if (failure instanceof ContentStoreException wrongBytes) {
-            markDamaged(chunk);
+            markDamaged(chunk, ChunkFormat.isWrongHash(wrongBytes));
             return wrongBytes;
         }
         disk.failed(failure);
         boolean isDamage = !(failure instanceof ClosedChannelException) && staysUnreadable(path(chunk));
         if (isDamage) {
-            markDamaged(chunk);
+            markDamaged(chunk, false);
         }
         return new ContentStoreException(
                 isDamage ? Kind.DAMAGED : Kind.UNAVAILABLE,

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.WritableByteChannel;
+import java.security.DigestException;
 import java.security.MessageDigest;
 import java.util.Iterator;
 import java.util.zip.CRC32C;
@@ -231,8 +232,16 @@ public final class ChunkFormat {
 
     private static void requireHash(Chunk chunk, byte[] hash) throws ContentStoreException {
         if (!MessageDigest.isEqual(hash, chunk.hash())) {
-            throw damaged(chunk, "the bytes have the wrong hash");
+            throw new ContentStoreException(
+                    ContentStoreException.Kind.DAMAGED,
+                    "chunk " + chunk + ": the bytes have the wrong hash",
+                    new DigestException("all checksums are right"));
         }
+    }
+
+    /** Whether only the hash has shown the damage. Then the checksum of a block says nothing. */
+    static boolean isWrongHash(ContentStoreException damage) {
+        return damage.getCause() instanceof DigestException;
     }
 
     private static ContentStoreException damaged(Chunk chunk, String detail) {

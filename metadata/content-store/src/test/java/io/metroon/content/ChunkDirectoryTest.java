@@ -131,6 +131,24 @@ class ChunkDirectoryTest {
     }
 
     @Test
+    void noBlockOfAFileWithTheWrongHash_isRead_untilItIsRepaired() throws IOException {
+        Chunk chunk = written(4 * BLOCK);
+        byte[] sound = directory.readWhole(chunk);
+        Files.write(file(chunk), ChunkFormat.encode(chunk, new byte[chunk.length()]));
+        assertThat(directory.read(chunk, 0, 100)).containsOnly(0);
+
+        assertThat(directory.isSound(chunk)).isFalse();
+
+        assertThat(directory.readFromMemory(chunk, 0, 100)).isNull();
+        fails(Kind.DAMAGED, () -> directory.read(chunk, 0, 100));
+        ChunkDirectory restarted = ChunkDirectory.open(file(chunk).getParent().getParent());
+        fails(Kind.DAMAGED, () -> restarted.read(chunk, 0, chunk.length()));
+
+        directory.write(chunk, sound);
+        assertThat(directory.read(chunk, 0, 100)).isEqualTo(Arrays.copyOf(sound, 100));
+    }
+
+    @Test
     void theCheckOfAChunk_allocatesASmallPartOfItsSize() throws IOException {
         Chunk chunk = written(Chunk.BYTES_MAX);
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();

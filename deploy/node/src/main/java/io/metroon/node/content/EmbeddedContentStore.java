@@ -101,8 +101,15 @@ final class EmbeddedContentStore implements ContentStore {
         repairThreads = vertx.createSharedWorkerExecutor(name + "-repair", REPAIRS_MAX, 1, TimeUnit.MINUTES);
         peerThreads = vertx.createSharedWorkerExecutor(name + "-peer-content", PEER_THREADS, 1, TimeUnit.MINUTES);
         facade = new ChunkFacade(disk, guard, new HeapBudget(heapBytes), peerThreads);
-        reads = new ChunkFetches(vertx, peerChunks::get, heapBytes / 2, ChunkFetches.Mode.READ);
-        repairs = new ChunkFetches(vertx, forRepairs::get, heapBytes / 2, ChunkFetches.Mode.REPAIR);
+        reads = new ChunkFetches(
+                vertx, (peer, chunk) -> get(peerChunks, peer, chunk), heapBytes / 2, ChunkFetches.Mode.READ);
+        repairs = new ChunkFetches(
+                vertx, (peer, chunk) -> get(forRepairs, peer, chunk), heapBytes / 2, ChunkFetches.Mode.REPAIR);
+    }
+
+    /** Bytes for a damaged file are checked by their hash: the other copies may have got the same wrong bytes, with right checksums. */
+    private Future<byte[]> get(PeerChunks link, Peer peer, Chunk chunk) {
+        return link.get(peer, chunk, () -> disks.isKnownDamaged(chunk));
     }
 
     NodeDisks disks() {

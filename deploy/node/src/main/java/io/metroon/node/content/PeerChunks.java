@@ -3,6 +3,7 @@ package io.metroon.node.content;
 import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
+import io.metroon.content.Hashes;
 import io.metroon.gateway.http.Buffers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.node.disk.DiskRoom;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.LongStream;
 
@@ -99,28 +101,29 @@ final class PeerChunks {
         });
     }
 
-    /** Gets a chunk from a peer and checks it. */
-    Future<byte[]> get(Peer peer, Chunk chunk) {
-        return get(peer, chunk, RETRIES);
+    /** Gets a chunk from a peer and checks it. {@code needsHash} is asked on a worker thread whether the peer's checksum is not enough. */
+    Future<byte[]> get(Peer peer, Chunk chunk, BooleanSupplier needsHash) {
+        return get(peer, chunk, needsHash, RETRIES);
     }
 
-    private Future<byte[]> get(Peer peer, Chunk chunk, int retries) {
+    private Future<byte[]> get(Peer peer, Chunk chunk, BooleanSupplier needsHash, int retries) {
         return exchange(HttpMethod.GET, peer, chunk, length(chunk), Buffer.buffer(0))
                 .compose(response -> {
                     if (response.statusCode() == BUSY && retries > 0) {
-                        return pause(retries).compose(later -> get(peer, chunk, retries - 1));
+                        return pause(retries).compose(later -> get(peer, chunk, needsHash, retries - 1));
                     }
                     return response.statusCode() == OK
-                            ? vertx.executeBlocking(() -> intact(chunk, response), false)
+                            ? vertx.executeBlocking(() -> intact(chunk, response, needsHash.getAsBoolean()), false)
                             : Future.failedFuture(refusal(peer, chunk, response));
                 });
     }
 
-    private static byte[] intact(Chunk chunk, PeerClient.Reply response) throws ContentStoreException {
+    private static byte[] intact(Chunk chunk, PeerClient.Reply response, boolean needsHash)
+            throws ContentStoreException {
         ChunkBytes bytes = ChunkBytes.of(response.body().getBytes());
         String checksum = response.headers().get(ChunkFacade.CHECKSUM);
         try {
-            return ChunkFacade.intact(chunk, bytes, checksum).toArray();
+            ChunkFacade.intact(chunk, bytes, checksum);
         } catch (ContentStoreException damaged) {
             // The checksum is of bytes that the peer had verified, so its copy may be sound.
             throw checksum == null
@@ -128,6 +131,10 @@ final class PeerChunks {
                     : new ContentStoreException(
                             Kind.UNAVAILABLE, "chunk " + chunk + " was damaged on its way", damaged);
         }
+        if (needsHash && !Hashes.match(chunk, bytes.toArray())) {
+            throw new ContentStoreException(Kind.DAMAGED, "another copy of chunk " + chunk + " has the wrong hash");
+        }
+        return bytes.toArray();
     }
 
     private Future<Void> pause(int retriesLeft) {

@@ -82,7 +82,7 @@ class PeerChunksTest {
     }
 
     private void assertFetchFails(Peer from, Kind kind) {
-        assertThatThrownBy(() -> chunks.get(from, CHUNK).await())
+        assertThatThrownBy(() -> chunks.get(from, CHUNK, () -> false).await())
                 .isInstanceOfSatisfying(
                         ContentStoreException.class,
                         failure -> assertThat(failure.kind()).isEqualTo(kind));
