@@ -297,7 +297,8 @@ paths:
           in: query
           description: >-
             The bytes are stored at once, but added only when the file has this size. So consecutive parts can be sent in parallel
-            without a gap in between. 412 if the file is still shorter after half of the request's time
+            without a gap in between. 412 if the file is still shorter after half of the request's time, not counting while the node
+            stores an earlier part. A part is dropped if its client disconnects while it waits
           schema: {$ref: "#/components/schemas/Count"}
         - name: hole
           in: query

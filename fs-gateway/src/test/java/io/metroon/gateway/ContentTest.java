@@ -7,8 +7,18 @@ import io.metroon.namespace.model.Limits;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
+import org.awaitility.Awaitility;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -68,6 +78,65 @@ final class ContentTest {
                     .map(raw -> raw.say(head + body + "x").hear().status())
                     .containsOnly(200);
             all.forEach(RawConnection::close);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void aWaitingPart_whoseClientHasLeft_isNotAdded(Vertx vertx, @TempDir Path chunks) {
+        try (RunningGateway own = new RunningGateway(vertx, new DirectoryContentStore(chunks), 60_000)) {
+            own.service.raiseLevel();
+            own.sendBytes("PUT", "/v1/content/f", new byte[0]);
+            try (RawConnection killed = own.connect()) {
+                killed.say(
+                        "PATCH /v1/content/f?offset=3&minSize=3 HTTP/1.1\nHost: localhost\nContent-Length: 3\n\nold");
+                own.send("GET", "/v1/fs/");
+                assertThat(killed.finish().isClosedByPeer()).isTrue();
+            }
+
+            own.sendBytes("PATCH", "/v1/content/f?offset=0", "new".getBytes(UTF_8));
+
+            Awaitility.await()
+                    .during(Duration.ofMillis(300))
+                    .until(() -> own.send("GET", "/v1/content/f").text(), "new"::equals);
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void slowDownloads_beyondTheirMemory_takeTurns(Vertx vertx, @TempDir Path chunks) throws Exception {
+        byte[] bytes = new byte[3 << 20];
+        new Random(1).nextBytes(bytes);
+        AtomicBoolean isOver = new AtomicBoolean();
+        CountDownLatch begun = new CountDownLatch(40);
+        try (RunningGateway own = new RunningGateway(vertx, new DirectoryContentStore(chunks), 60_000);
+                ExecutorService players = Executors.newCachedThreadPool()) {
+            own.service.raiseLevel();
+            own.sendBytes("PUT", "/v1/content/other", bytes);
+            own.sendBytes("PUT", "/v1/content/film", bytes);
+            assertThat(own.sendBytes("PATCH", "/v1/content/film?offset=1000000000", new byte[1])
+                            .status())
+                    .isEqualTo(200);
+            for (long player = begun.getCount(); player > 0; player--) {
+                players.execute(() -> {
+                    try (RawConnection raw = own.connect()) {
+                        raw.say("GET /v1/content/film HTTP/1.1\nHost: localhost\n\n")
+                                .read(1);
+                        begun.countDown();
+                        while (!isOver.get() && raw.read(64 << 10) > 0) {
+                            LockSupport.parkNanos(20_000_000);
+                        }
+                    }
+                });
+            }
+
+            try {
+                assertThat(begun.await(30, TimeUnit.SECONDS)).isTrue();
+                assertThat(Arrays.mismatch(own.send("GET", "/v1/content/other").bytes(), bytes))
+                        .isEqualTo(-1);
+            } finally {
+                isOver.set(true);
+            }
         }
     }
 

@@ -105,6 +105,11 @@ public final class HeapBudget {
         return left >= capacity / 2;
     }
 
+    /** Whether a request waits for memory. */
+    public synchronized boolean isAwaited() {
+        return !waiters.isEmpty();
+    }
+
     /** Reserves memory for no particular client, if it is free and nobody waits for it. */
     public boolean tryReserve(long bytes) {
         return tryReserve(bytes, NO_CLIENT);

@@ -9,21 +9,29 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Reads content that is made of pieces and holes, window by window: one is sent while the next is read. The pieces are those of one
  * revision, so the file may be changed or replaced meanwhile.
+ *
+ * <p>A slow client can take hours. So while others wait for memory, a read gives its own back after a turn, and waits for the next.
  */
 final class ChunkedRead implements ContentRead {
     private static final int WINDOW_BYTES = 128 << 10;
     /** While there is memory to spare. Larger arrays would take whole regions of a small heap. */
     private static final int WIDE_WINDOW_BYTES = 448 << 10;
 
+    /** Each turn asks the namespace for the pieces again, and begins without a window read ahead. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
     private final Stat stat;
     private final long revision;
     private final Pieces.Source source;
     private final Pieces.ChunkReader chunks;
     private final HeapBudget budget;
+    private final String client;
     private final Context context;
 
     ChunkedRead(
@@ -32,7 +40,9 @@ final class ChunkedRead implements ContentRead {
             Pieces.Source source,
             Pieces.ChunkReader chunks,
             HeapBudget budget,
+            String client,
             Context context) {
+        this.client = client;
         this.stat = stat;
         this.revision = revision;
         this.source = source;
@@ -70,23 +80,37 @@ final class ChunkedRead implements ContentRead {
 
     @Override
     public Future<Void> writeTo(BodyOutput out, long first, long length) {
-        if (length == 0) {
-            return Future.succeededFuture();
-        }
-        int window = length > WINDOW_BYTES && budget.isHalfFree() ? WIDE_WINDOW_BYTES : WINDOW_BYTES;
-        int held = 2 * window + Pieces.INLINE_BYTES;
-        return budget.reserve(held, context)
-                .compose(granted -> AsyncLoop.whileTrue(new Run(out, first, first + length, window)::step)
-                        .onComplete(done -> budget.release(held)));
+        long end = first + length;
+        AtomicLong sent = new AtomicLong(first);
+        return AsyncLoop.whileTrue(() -> sent.get() == end
+                ? Future.succeededFuture(false)
+                : sendTurn(out, sent.get(), end, sent.get() > first).map(at -> {
+                    sent.set(at);
+                    return at < end;
+                }));
     }
 
-    /** One range that is being sent. */
+    /** Returns the offset after the last byte sent. */
+    private Future<Long> sendTurn(BodyOutput out, long first, long end, boolean hasBegun) {
+        int window = end - first > WINDOW_BYTES && budget.isHalfFree() ? WIDE_WINDOW_BYTES : WINDOW_BYTES;
+        int held = 2 * window + Pieces.INLINE_BYTES;
+        return budget.reserve(held, client, hasBegun, context).compose(granted -> {
+            Run run = new Run(out, first, end, window);
+            return AsyncLoop.whileTrue(run::step)
+                    .andThen(done -> budget.release(held, client))
+                    .map(done -> run.at);
+        });
+    }
+
+    /** One turn of a range that is being sent. */
     private final class Run {
         private final BodyOutput out;
         private final long end;
         private final int window;
         private final Pieces pieces;
+        private final long beganNanos = System.nanoTime();
         private long at;
+        private boolean isOver;
         private Future<byte[]> next;
         private Future<Void> written = Future.succeededFuture();
 
@@ -101,7 +125,7 @@ final class ChunkedRead implements ContentRead {
 
         /** At most two windows are in memory: the next one waits until the previous one is sent. */
         Future<Boolean> step() {
-            if (at == end) {
+            if (isOver) {
                 return written.map(false);
             }
 
@@ -125,8 +149,9 @@ final class ChunkedRead implements ContentRead {
 
         private boolean send(byte[] bytes) {
             at += bytes.length;
+            isOver = at == end || (System.nanoTime() - beganNanos > TURN_NANOS && budget.isAwaited());
             // Before the write, which copies the bytes into the socket on this thread.
-            if (at < end) {
+            if (!isOver) {
                 next = read();
             }
             written = out.write(Buffers.wrap(bytes));

@@ -35,6 +35,7 @@ public final class ContentReader {
     private final NamespaceService service;
     private final @Nullable ContentStore store;
     private final HeapBudget budget;
+    private final String client;
 
     /**
      * A reader.
@@ -43,13 +44,23 @@ public final class ContentReader {
      * @param budget for what is being sent
      */
     ContentReader(NamespaceService service, @Nullable ContentStore store, HeapBudget budget) {
+        this(service, store, budget, HeapBudget.NO_CLIENT);
+    }
+
+    private ContentReader(NamespaceService service, @Nullable ContentStore store, HeapBudget budget, String client) {
+        this.client = client;
         this.service = service;
         this.store = store;
         this.budget = budget;
     }
 
     ContentReader through(NamespaceService view) {
-        return new ContentReader(view, store, budget);
+        return new ContentReader(view, store, budget, client);
+    }
+
+    /** This reader within the share of memory of the client with this address. */
+    public ContentReader forClient(String address) {
+        return new ContentReader(service, store, budget, address);
     }
 
     /**
@@ -208,6 +219,6 @@ public final class ContentReader {
                 }
             }
         };
-        return new ChunkedRead(stat, revision, source, chunks, budget, context);
+        return new ChunkedRead(stat, revision, source, chunks, budget, client, context);
     }
 }

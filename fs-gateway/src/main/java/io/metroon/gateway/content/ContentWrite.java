@@ -22,6 +22,7 @@ import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -86,8 +87,14 @@ public record ContentWrite(
      * @param creates whether a missing file is created in the same step
      * @param bytesBefore count towards {@link ContentService#bytesMax} with those of the part
      * @param sizeMin the size that the file must reach before the part is added
+     * @param hasLeft whether the client of such a part has gone. It may be writing other bytes by then
      */
-    public record Place(long offset, boolean creates, long bytesBefore, long sizeMin) {
+    public record Place(long offset, boolean creates, long bytesBefore, long sizeMin, BooleanSupplier hasLeft) {
+        /** For a client that stays. */
+        public Place(long offset, boolean creates, long bytesBefore, long sizeMin) {
+            this(offset, creates, bytesBefore, sizeMin, () -> false);
+        }
+
         /** For a file of any size. */
         public Place(long offset, boolean creates, long bytesBefore) {
             this(offset, creates, bytesBefore, 0);

@@ -24,7 +24,7 @@ record SizeWait(NamespaceService service, ContentWrite write, Uploads.Upload upl
             return Future.succeededFuture();
         }
         Promise<Void> reached = Promise.promise();
-        look(place.sizeMin(), deadline(), 1, reached);
+        look(place, deadline(), 1, reached);
         return reached.future();
     }
 
@@ -33,7 +33,7 @@ record SizeWait(NamespaceService service, ContentWrite write, Uploads.Upload upl
     }
 
     /** The first look is linearizable: a node that lags may not know the handle, or show the size from before a truncation. */
-    private void look(long size, long deadlineNanos, int round, Promise<Void> reached) {
+    private void look(ContentWrite.Place place, long deadlineNanos, int round, Promise<Void> reached) {
         ReadMode mode = round == 1 ? new ReadMode.Linearizable() : new ReadMode.Stale();
         Future<Void> earlierEnds = upload.nextEarlierEnd();
         boolean runs = upload.followsAnother();
@@ -42,20 +42,23 @@ record SizeWait(NamespaceService service, ContentWrite write, Uploads.Upload upl
                 .compose(begun -> Future.fromCompletionStage(service.query(stat, mode, write.timeout()), context))
                 .onFailure(reached::fail)
                 .onSuccess(answer -> {
-                    if (!(answer.reply() instanceof Reply.Stated file)
-                            || file.stat().size() >= size) {
+                    if (place.hasLeft().getAsBoolean()) {
+                        reached.fail(HttpErrors.bodyBroken());
+                    } else if (!(answer.reply() instanceof Reply.Stated file)
+                            || file.stat().size() >= place.sizeMin()) {
                         reached.complete();
                     } else if (!runs && System.nanoTime() - deadlineNanos >= 0) {
                         Refusal tooShort = new Refusal(
                                 ErrorCode.ECONDITION,
-                                write.path() + " has not reached " + size + " bytes",
+                                write.path() + " has not reached " + place.sizeMin() + " bytes",
                                 write.path());
                         reached.fail(HttpErrors.refused(tooShort, answer.revision(), List.of()));
                     } else {
                         // The timer is for parts that go through other nodes.
                         earlierEnds
                                 .timeout(Math.min(round, PAUSE_MILLIS_MAX), TimeUnit.MILLISECONDS)
-                                .onComplete(woken -> look(size, runs ? deadline() : deadlineNanos, round + 1, reached));
+                                .onComplete(
+                                        woken -> look(place, runs ? deadline() : deadlineNanos, round + 1, reached));
                     }
                 });
     }

@@ -6,6 +6,7 @@ import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.admission.HeapSize;
 import io.metroon.gateway.auth.AuditLog;
 import io.metroon.gateway.content.ContentRead;
+import io.metroon.gateway.content.ContentReader;
 import io.metroon.gateway.content.ContentService;
 import io.metroon.gateway.content.ContentWrite;
 import io.metroon.gateway.http.Bounds;
@@ -583,7 +584,7 @@ public final class Exchange {
         return permit.memory()
                 .read(
                         0,
-                        () -> contents.reader().read(path, mode, timeout()).toCompletionStage(),
+                        () -> reader().read(path, mode, timeout()).toCompletionStage(),
                         found -> HeapSize.withContent(found.stat()),
                         context,
                         memoryWait());
@@ -594,8 +595,7 @@ public final class Exchange {
         return permit.memory()
                 .read(
                         0,
-                        () -> contents.reader()
-                                .read(path, offset, length, readMode(), timeout())
+                        () -> reader().read(path, offset, length, readMode(), timeout())
                                 .toCompletionStage(),
                         found -> HeapSize.withPart(found.stat(), length),
                         context,
@@ -604,7 +604,11 @@ public final class Exchange {
 
     /** The content in a reply that the request holds; see {@link ContentReader#of}. */
     public ContentRead contentOf(Reply reply, long revision) {
-        return contents.reader().of(reply, revision);
+        return reader().of(reply, revision);
+    }
+
+    private ContentReader reader() {
+        return contents.reader().forClient(client());
     }
 
     /** Whether the cluster changes content in place, as far as this node knows. */
@@ -630,6 +634,11 @@ public final class Exchange {
     /** The address that the request comes from, or the first one that a trusted proxy names. */
     public String client() {
         return sender.client();
+    }
+
+    /** Whether the client has closed the connection or reset the stream. */
+    public boolean hasLeft() {
+        return request.response().closed();
     }
 
     /** All that is known of the client. */

@@ -191,7 +191,7 @@ final class ContentRoutes {
                 .compose(condition -> call.write(
                         call.contentWrite(path, condition)
                                 .with(attributes)
-                                .at(new ContentWrite.Place(offset, false, 0, sizeMin)),
+                                .at(new ContentWrite.Place(offset, false, 0, sizeMin, call::hasLeft)),
                         bytes));
     }
 
