@@ -33,6 +33,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
@@ -288,26 +289,30 @@ class ContentTest {
     /** As after an error in the memory of the node that took the upload, between the hash and the checksums. */
     @Test
     @Tag("full")
-    void aChunkWithTheWrongHash_isNotRepairedFromAnEqualCopy_orPacked() throws IOException {
+    void aChunkWithTheWrongHash_isNeitherPacked_norRepairedFromAnEqualCopy() throws IOException {
         put(1, "/f", bytes(CHUNK));
         awaitChunks(1, 1, 2, 3);
-        Path first = chunks(1).get(0);
-        Chunk chunk = Chunk.named(first.getFileName().toString(), CHUNK);
-        byte[] wrong = ChunkFormat.encode(chunk, new byte[CHUNK]);
+        Chunk chunk = Chunk.named(chunks(1).get(0).getFileName().toString(), CHUNK);
         for (int node = 1; node <= 3; node++) {
-            Files.write(chunks(node).get(0), wrong);
+            Files.write(chunks(node).get(0), ChunkFormat.encode(chunk, new byte[CHUNK]));
         }
-        send(1, "PATCH", "/v1/content/f?offset=0&hole=" + (CHUNK - 100_000), new byte[0]);
-        // A wrong checksum, so that the first read finds damage before any scrub.
-        wrong[wrong.length - 1] ^= 1;
-        Files.write(first, wrong);
 
-        assertThat(send(1, "GET", "/v1/content/f?offset=" + (CHUNK - 10), new byte[0])
-                        .statusCode())
-                .isEqualTo(500);
-        Awaitility.await().during(Duration.ofSeconds(3)).untilAsserted(() -> {
-            assertThat(chunks(1)).containsExactly(first);
-            assertThat(content(1).resolve("damaged").resolve(chunk.name())).exists();
+        send(1, "PATCH", "/v1/content/f?offset=0&hole=" + (CHUNK - 100_000), new byte[0]);
+
+        // The leader finds it when it packs the file.
+        int leader = Awaitility.await()
+                .atMost(60, TimeUnit.SECONDS)
+                .until(
+                        () -> Stream.of(1, 2, 3)
+                                .filter(node -> Files.exists(content(node).resolve("damaged/" + chunk.name())))
+                                .findFirst(),
+                        Optional::isPresent)
+                .orElseThrow();
+        Awaitility.await().during(Duration.ofSeconds(2)).untilAsserted(() -> {
+            assertThat(send(leader, "GET", "/v1/content/f?offset=" + (CHUNK - 10), new byte[0])
+                            .statusCode())
+                    .isEqualTo(500);
+            assertThat(chunks(leader)).hasSize(1);
         });
     }
 

@@ -2,6 +2,7 @@ package io.metroon.gateway.content;
 
 import io.metroon.content.ChunkBytes;
 import io.metroon.content.ContentStore;
+import io.metroon.content.ContentStoreException;
 import io.metroon.content.Hashes;
 import io.metroon.gateway.admission.HeapBudget;
 import io.metroon.gateway.http.HttpErrors;
@@ -24,6 +25,7 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -211,9 +213,14 @@ final class ChunkUpload {
         byte[] whole = new byte[first.length()];
         return readInto(first, whole, 0)
                 .compose(read -> put(ChunkBytes.of(whole)))
-                .map(fresh -> {
+                .compose(fresh -> {
+                    if (!Arrays.equals(fresh.hash(), first.hash())) {
+                        return Future.failedFuture(new ContentStoreException(
+                                ContentStoreException.Kind.DAMAGED,
+                                "chunk " + first + ": the bytes have the wrong hash"));
+                    }
                     chunks.set(0, fresh);
-                    return null;
+                    return Future.succeededFuture();
                 });
     }
 

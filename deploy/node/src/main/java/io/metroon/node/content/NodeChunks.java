@@ -9,6 +9,7 @@ import io.metroon.content.ContentStore.Sweep;
 import io.metroon.content.ContentStoreException;
 import io.metroon.content.ContentStoreException.Kind;
 import io.metroon.content.ContentStoreProvider;
+import io.metroon.content.Hashes;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.namespace.Feature;
@@ -373,6 +374,21 @@ final class NodeChunks implements ContentStore {
                 : cached.read(chunk, offset, length);
         return unwrapped(first.exceptionallyCompose(
                 failure -> Transfers.failure(failure).isLoss() ? readDisksFirst(chunk, offset, length) : first));
+    }
+
+    /** Also checks the hash. These bytes go into an archive or a new chunk, which would keep or hide the damage. */
+    @Override
+    public byte[] readWhole(Chunk chunk) throws ContentStoreException {
+        byte[] bytes = ContentStore.super.readWhole(chunk);
+        if (Hashes.match(chunk, bytes)) {
+            return bytes;
+        }
+        disks.check(chunk);
+        bytes = ContentStore.super.readWhole(chunk);
+        if (!Hashes.match(chunk, bytes)) {
+            throw new ContentStoreException(Kind.DAMAGED, "chunk " + chunk + ": the bytes have the wrong hash");
+        }
+        return bytes;
     }
 
     private CompletionStage<byte[]> readDisksFirst(Chunk chunk, int offset, int length) {

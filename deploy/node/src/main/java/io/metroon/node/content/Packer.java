@@ -107,20 +107,10 @@ final class Packer {
         return false;
     }
 
-    /** A new hash over wrong bytes would hide them from every later check. */
-    private byte[] read(Chunk chunk) throws ContentStoreException {
-        byte[] bytes = store.readWhole(chunk);
-        if (!Hashes.match(chunk, bytes)) {
-            throw new ContentStoreException(
-                    ContentStoreException.Kind.DAMAGED, "chunk " + chunk + ": the bytes have the wrong hash");
-        }
-        return bytes;
-    }
-
     private void store(PackPlan plan, List<ContentChange.Run> runs, long content, long revision) throws IOException {
         byte[] bytes;
         try {
-            bytes = plan.bytes(runs, this::read);
+            bytes = plan.bytes(runs, store::readWhole);
         } catch (ContentStoreException e) {
             // One unreadable chunk must not end the packing of all others.
             if (!e.isLoss() && store.isFailing()) {
