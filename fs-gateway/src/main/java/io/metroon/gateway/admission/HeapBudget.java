@@ -105,9 +105,9 @@ public final class HeapBudget {
         return left >= capacity / 2;
     }
 
-    /** Whether a request waits for memory. */
-    public synchronized boolean isAwaited() {
-        return !waiters.isEmpty();
+    /** Whether a request waits that could get the memory of this client. */
+    public synchronized boolean isAwaited(String client) {
+        return waiters.stream().anyMatch(waiter -> waiter.client().equals(client) || isNext(waiter));
     }
 
     /** Reserves memory for no particular client, if it is free and nobody waits for it. */
@@ -151,6 +151,16 @@ public final class HeapBudget {
             return Future.failedFuture(HttpErrors.unavailable(
                     "too many transfers of " + client + " are waiting: the limit for a client is " + waitingMax / 2));
         }
+        return enqueue(bytes, client, hasBegun, context);
+    }
+
+    /** The same for a transfer that has given its memory to others. It is never refused, but doesn't go before new ones. */
+    public synchronized Future<Void> reserveAgain(long bytes, String client, Context context) {
+        grant();
+        return tryReserve(bytes, client) ? Future.succeededFuture() : enqueue(bytes, client, false, context);
+    }
+
+    private Future<Void> enqueue(long bytes, String client, boolean hasBegun, Context context) {
         Waiter waiter = new Waiter(client, bytes, hasBegun, clockNanos.getAsLong(), context, Promise.promise());
         waiters.add(waiter);
         return waiter.granted().future();

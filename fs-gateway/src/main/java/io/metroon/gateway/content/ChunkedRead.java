@@ -16,15 +16,15 @@ import java.util.concurrent.atomic.AtomicLong;
  * Reads content that is made of pieces and holes, window by window: one is sent while the next is read. The pieces are those of one
  * revision, so the file may be changed or replaced meanwhile.
  *
- * <p>A slow client can take hours. So while others wait for memory, a read gives its own back after a turn, and waits for the next.
+ * <p>A slow client can take hours. So while others wait for memory, a read whose client is slow gives its own back, and waits for its next turn.
  */
 final class ChunkedRead implements ContentRead {
     private static final int WINDOW_BYTES = 128 << 10;
     /** While there is memory to spare. Larger arrays would take whole regions of a small heap. */
     private static final int WIDE_WINDOW_BYTES = 448 << 10;
 
-    /** Each turn asks the namespace for the pieces again, and begins without a window read ahead. */
-    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+    /** A turn lasts until it has waited so long for its client. */
+    private static final long TURN_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Stat stat;
     private final long revision;
@@ -82,20 +82,25 @@ final class ChunkedRead implements ContentRead {
     public Future<Void> writeTo(BodyOutput out, long first, long length) {
         long end = first + length;
         AtomicLong sent = new AtomicLong(first);
+        // One walk for all turns: a new one would ask the namespace again, with a login that may have ended.
+        Pieces pieces = pieces(end);
         return AsyncLoop.whileTrue(() -> sent.get() == end
                 ? Future.succeededFuture(false)
-                : sendTurn(out, sent.get(), end, sent.get() > first).map(at -> {
+                : sendTurn(out, pieces, sent.get(), end, sent.get() > first).map(at -> {
                     sent.set(at);
+                    pieces.dropInline();
                     return at < end;
                 }));
     }
 
     /** Returns the offset after the last byte sent. */
-    private Future<Long> sendTurn(BodyOutput out, long first, long end, boolean hasBegun) {
+    private Future<Long> sendTurn(BodyOutput out, Pieces pieces, long first, long end, boolean hasBegun) {
         int window = end - first > WINDOW_BYTES && budget.isHalfFree() ? WIDE_WINDOW_BYTES : WINDOW_BYTES;
         int held = 2 * window + Pieces.INLINE_BYTES;
-        return budget.reserve(held, client, hasBegun, context).compose(granted -> {
-            Run run = new Run(out, first, end, window);
+        Future<Void> reserved =
+                hasBegun ? budget.reserveAgain(held, client, context) : budget.reserve(held, client, context);
+        return reserved.compose(granted -> {
+            Run run = new Run(out, pieces, first, end, window);
             return AsyncLoop.whileTrue(run::step)
                     .andThen(done -> budget.release(held, client))
                     .map(done -> run.at);
@@ -108,17 +113,17 @@ final class ChunkedRead implements ContentRead {
         private final long end;
         private final int window;
         private final Pieces pieces;
-        private final long beganNanos = System.nanoTime();
+        private long waitedNanos;
         private long at;
         private boolean isOver;
         private Future<byte[]> next;
         private Future<Void> written = Future.succeededFuture();
 
-        Run(BodyOutput out, long first, long end, int window) {
+        Run(BodyOutput out, Pieces pieces, long first, long end, int window) {
             this.out = out;
             this.window = window;
             this.end = end;
-            pieces = pieces(end);
+            this.pieces = pieces;
             at = first;
             next = read();
         }
@@ -130,8 +135,13 @@ final class ChunkedRead implements ContentRead {
             }
 
             // Holes wait for nothing, so they would keep the event loop for as long as the client reads.
-            return (next.isComplete() ? nextTurn().compose(turn -> next) : next)
-                    .compose(bytes -> written.map(gone -> send(bytes)));
+            return (next.isComplete() ? nextTurn().compose(turn -> next) : next).compose(bytes -> {
+                long readNanos = System.nanoTime();
+                return written.map(gone -> {
+                    waitedNanos += System.nanoTime() - readNanos;
+                    return send(bytes);
+                });
+            });
         }
 
         private Future<byte[]> read() {
@@ -149,7 +159,7 @@ final class ChunkedRead implements ContentRead {
 
         private boolean send(byte[] bytes) {
             at += bytes.length;
-            isOver = at == end || (System.nanoTime() - beganNanos > TURN_NANOS && budget.isAwaited());
+            isOver = at == end || (waitedNanos > TURN_NANOS && budget.isAwaited(client));
             // Before the write, which copies the bytes into the socket on this thread.
             if (!isOver) {
                 next = read();

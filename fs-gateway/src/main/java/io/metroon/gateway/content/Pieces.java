@@ -71,6 +71,14 @@ final class Pieces {
         });
     }
 
+    /** Frees the bytes that the namespace keeps itself. The walk then asks for them again. */
+    void dropInline() {
+        if (known.stream().anyMatch(Piece.Bytes.class::isInstance)) {
+            known = List.of();
+            knownEnd = 0;
+        }
+    }
+
     /** Sorted pieces without those that end before an offset. */
     static List<Piece> from(long offset, List<Piece> pieces) {
         int passed = 0;
