@@ -12,7 +12,6 @@ import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.Usage;
 import io.metroon.files.OpenFile;
-import java.io.Closeable;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -87,7 +86,7 @@ public sealed class BasicMetroonFileSystem extends FileSystem permits MetroonFil
     }
 
     /** The output streams that {@link #close} closes. */
-    private final Set<Closeable> streams = ConcurrentHashMap.newKeySet();
+    private final Set<MetroonOutputStream> streams = ConcurrentHashMap.newKeySet();
 
     private final @Nullable URI chosen;
     private URI uri;
@@ -713,9 +712,9 @@ public sealed class BasicMetroonFileSystem extends FileSystem permits MetroonFil
             return;
         }
         IOException first = null;
-        for (Closeable stream : List.copyOf(streams)) {
+        for (MetroonOutputStream stream : List.copyOf(streams)) {
             try {
-                stream.close();
+                stream.closeWithFileSystem();
             } catch (IOException lost) {
                 first = first == null ? lost : first;
             }

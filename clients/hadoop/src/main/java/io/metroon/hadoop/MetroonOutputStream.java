@@ -53,6 +53,7 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
     private @Nullable MetroonException torn;
 
     private volatile boolean closed;
+    private @Nullable IOException failedByOther;
 
     MetroonOutputStream(
             SharedClient shared, OpenFile file, Progressable progress, Consumer<MetroonOutputStream> whenClosed) {
@@ -157,7 +158,14 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
 
     @Override
     public synchronized void close() throws IOException {
-        if (closed) {
+        IOException untold = failedByOther;
+        failedByOther = null;
+        if (untold != null) {
+            // A try-with-resources can't add an exception to itself.
+            throw untold instanceof FileNotFoundException
+                    ? new FileNotFoundException(untold.getMessage())
+                    : new IOException(untold.getMessage(), untold);
+        } else if (closed) {
             return;
         }
         closed = true;
@@ -170,6 +178,16 @@ final class MetroonOutputStream extends OutputStream implements Syncable, Stream
             }
         } finally {
             whenClosed.accept(this);
+        }
+    }
+
+    /** Closes it with its file system. A failure is also for the next {@link #close}: another thread may own the stream. */
+    synchronized void closeWithFileSystem() throws IOException {
+        try {
+            close();
+        } catch (IOException failed) {
+            failedByOther = failed;
+            throw failed;
         }
     }
 

@@ -85,6 +85,18 @@ class MetroonOutputStreamTest {
     }
 
     @Test
+    void aFailureInTheCloseOfTheFileSystem_isAlsoToldToTheOwner_once() throws IOException {
+        out.write(1);
+        out.hsync();
+        Throwable first = interruptedWhileItAsksForRoom(() -> out.write(new byte[10_000]));
+
+        assertThatThrownBy(out::closeWithFileSystem).hasMessage(first.getMessage());
+
+        assertThatThrownBy(out::close).hasMessage(first.getMessage());
+        out.close();
+    }
+
+    @Test
     void theCloseOfAnInterruptedThread_storesTheLastBytes() throws IOException {
         out.write(1);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
