@@ -1,6 +1,5 @@
 package io.metroon.files;
 
-import io.metroon.client.ErrorCode;
 import io.metroon.client.MetroonException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -41,12 +40,10 @@ final class ExitFlush {
         for (OpenFiles files : OPEN) {
             for (OpenFile open : files.sealWriters()) {
                 try {
-                    open.drain();
+                    open.drainAtExit();
                 } catch (MetroonException lost) {
-                    if (!Waits.isRefusal(lost, ErrorCode.EBADF)) {
-                        // Loggers may be closed by now.
-                        System.err.println("metroon: writes to " + open.path() + " may be lost: " + lost.getMessage());
-                    }
+                    // Loggers may be closed by now.
+                    System.err.println("metroon: writes to " + open.path() + " may be lost: " + lost.getMessage());
                 }
             }
         }

@@ -571,6 +571,18 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
+    /** As {@link #drain}, also while another thread closes it. */
+    void drainAtExit() {
+        Waits.change(calls.awaited(this::storeWrites));
+        synchronized (calls.monitor) {
+            requireNoLoss();
+            // The close may have taken the loss, and its thread gets no time to report it.
+            if (closed && untold != null) {
+                throw untold.copy();
+            }
+        }
+    }
+
     /** Waits until all changes of the file so far have ended, well or not, also those whose callers have given up. */
     void awaitQueue() {
         Waits.repeatable(calls.awaited(file.queue::flush));
@@ -579,8 +591,12 @@ public final class OpenFile implements AutoCloseable {
     private void awaitWrites() {
         Waits.change(calls.awaited(() -> {
             require(!closed, "closed");
-            return lostWrite != null || !file.queue.holdsWrites() ? Calls.NOTHING : file.queue.flush();
+            return storeWrites();
         }));
+    }
+
+    private CompletableFuture<?> storeWrites() {
+        return lostWrite != null || !file.queue.holdsWrites() ? Calls.NOTHING : file.queue.flush();
     }
 
     /**

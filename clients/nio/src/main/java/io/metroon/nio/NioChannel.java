@@ -11,6 +11,7 @@ import io.metroon.files.OpenFile;
 import io.metroon.files.OpenFiles;
 import io.metroon.files.OpenOptions;
 import java.io.IOException;
+import java.lang.ref.Cleaner;
 import java.nio.ByteBuffer;
 import java.nio.MappedByteBuffer;
 import java.nio.channels.AsynchronousCloseException;
@@ -49,11 +50,20 @@ final class NioChannel extends FileChannel {
     private volatile boolean interruptible = true;
     private long position;
 
+    /** Has a thread, so it is loaded only when a file is read. */
+    private static final class Forgotten {
+        static final Cleaner CLEANER = Cleaner.create();
+    }
+
     private NioChannel(NioPath path, Set<OpenOption> options, long inode, @Nullable OpenFile file) {
         this.path = path;
         this.options = options;
         this.inode = inode;
         this.file = file;
+        if (file != null && !writes()) {
+            // As on a local disk. A channel with locks stays reachable through them, so this close never waits.
+            Cleaner.Cleanable unused = Forgotten.CLEANER.register(this, file::close);
+        }
     }
 
     static NioChannel open(NioPath path, Set<? extends OpenOption> given, FileAttribute<?>... attributes)
@@ -376,9 +386,6 @@ final class NioChannel extends FileChannel {
     public long transferFrom(ReadableByteChannel source, long offset, long count) throws IOException {
         requireNotNegative(Math.min(offset, count));
         requireWritable();
-        if (offset > size()) {
-            return 0;
-        }
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(count, TRANSFER_BYTES));
         long done = 0;
         while (done < count && source.read(buffer.clear().limit((int) Math.min(count - done, TRANSFER_BYTES))) > 0) {

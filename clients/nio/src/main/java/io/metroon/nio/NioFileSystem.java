@@ -33,10 +33,12 @@ import java.nio.file.ReadOnlyFileSystemException;
 import java.nio.file.WatchService;
 import java.nio.file.attribute.UserPrincipalLookupService;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -54,6 +56,9 @@ final class NioFileSystem extends FileSystem {
     private final MetroonClient client;
     private final OpenFiles files;
     private final Set<Closeable> resources = ConcurrentHashMap.newKeySet();
+    /** The channels that only read, held weakly: programs forget to close them. */
+    private final Set<NioChannel> readers = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+
     private final AtomicBoolean open = new AtomicBoolean(true);
     private final ChannelLocks locks = new ChannelLocks();
     private final WatchStreams watches;
@@ -187,17 +192,14 @@ final class NioFileSystem extends FileSystem {
 
     /** Sends what is buffered for a file. */
     void flush(MetroonPath path) {
-        if (channels().anyMatch(NioChannel::writes)) {
+        if (resources.stream().anyMatch(NioChannel.class::isInstance)) {
             find(path, true).ifPresent(stat -> files.flush(stat.inode()));
         }
     }
 
     /** Lets the channels that read at or below a path go on when it is moved or deleted. Writers have a handle already. */
     void keepReaders(MetroonPath path, boolean below) {
-        List<Long> read = channels()
-                .filter(channel -> !channel.writes())
-                .map(NioChannel::inode)
-                .toList();
+        List<Long> read = readers().stream().map(NioChannel::inode).toList();
         if (!read.isEmpty()) {
             find(path, false)
                     .ifPresent(stat -> read.stream()
@@ -217,18 +219,25 @@ final class NioFileSystem extends FileSystem {
         }
     }
 
-    private Stream<NioChannel> channels() {
-        return resources.stream().filter(NioChannel.class::isInstance).map(NioChannel.class::cast);
+    private List<NioChannel> readers() {
+        return List.copyOf(readers);
     }
 
     /** Closes it with the file system, unless it is {@linkplain #forget forgotten} before. */
     <T extends Closeable> T track(T resource) {
-        resources.add(resource);
+        if (resource instanceof NioChannel channel && !channel.writes()) {
+            readers.add(channel);
+        } else {
+            resources.add(resource);
+        }
         return resource;
     }
 
     void forget(Closeable resource) {
         resources.remove(resource);
+        if (resource instanceof NioChannel channel) {
+            readers.remove(channel);
+        }
     }
 
     void requireOpen() {
@@ -259,6 +268,7 @@ final class NioFileSystem extends FileSystem {
     /** Returns the first failure. */
     private Optional<IOException> closeAll() {
         IOException first = null;
+        resources.addAll(readers());
         try (client;
                 files) {
             for (Closeable resource : resources) {

@@ -90,8 +90,10 @@ record Transfer(NioPath from, NioPath to, Set<CopyOption> options) {
                 ? Attributes.NONE
                 : Attributes.NONE.mode(source.mode() & NioAttributes.PERMISSION_BITS);
         if (withAttributes) {
+            // The cluster's copy has them, and may have a mode that forbids setting them.
+            boolean hasXattrs = staysInside() && source.type() == EntryType.FILE;
             for (Map.Entry<String, Octets> xattr : source.xattrs().entrySet()) {
-                attributes = xattr.getKey().startsWith("user.")
+                attributes = !hasXattrs && xattr.getKey().startsWith("user.")
                         ? attributes.xattr(xattr.getKey(), xattr.getValue())
                         : attributes;
             }

@@ -2,8 +2,10 @@ package io.metroon.nio;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import io.metroon.embedded.InMemoryNode;
+import io.metroon.testing.Relay;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.FileSystem;
@@ -13,6 +15,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.apache.lucene.document.Field;
 import org.apache.lucene.document.TextField;
 import org.apache.lucene.index.DirectoryReader;
@@ -43,6 +46,14 @@ class ProgramsTest {
         Files.exists(reports);
         late.append("hook").flush();
     }));
+    """;
+
+    private static final String EXIT_DURING_A_CLOSE = """
+    var last = new java.io.PrintStream(Files.newOutputStream(reports.resolve("last")));
+    last.print("last words");
+    Thread.ofPlatform().daemon().start(last::close);
+    Thread.sleep(300);
+    System.exit(0);
     """;
 
     private final InMemoryNode node = InMemoryNode.start();
@@ -98,14 +109,42 @@ class ProgramsTest {
     @Tag("full")
     void theFirstExampleOfTheManual_runs_withoutTheCommonPool_andItsExitStoresWhatWasFlushed(@TempDir Path work)
             throws Exception {
+        assertThat(runFirstExample(work, node.url(), UNCLOSED_LOG, example -> {}))
+                .endsWith("hello\n");
+
+        assertThat(node.client().blocking().readString("/reports/today.txt")).isEqualTo("hello");
+        assertThat(node.client().blocking().readString("/reports/log")).isEqualTo("main");
+        assertThat(node.client().blocking().readString("/reports/hook")).isEqualTo("hook");
+    }
+
+    @Test
+    @Tag("full")
+    void anExit_waitsForACloseInAnotherThread(@TempDir Path work) throws Exception {
+        try (Relay relay = new Relay(node.url())) {
+            relay.holdWith("last words");
+
+            String output = runFirstExample(work, relay.url(), EXIT_DURING_A_CLOSE, example -> {
+                await().atMost(1, TimeUnit.MINUTES).until(relay::holds);
+                await().during(2, TimeUnit.SECONDS).until(example::isAlive);
+                relay.release();
+            });
+
+            assertThat(output).endsWith("hello\n");
+        }
+        assertThat(node.client().blocking().readString("/reports/last")).isEqualTo("last words");
+    }
+
+    /** Returns the output. */
+    private static String runFirstExample(Path work, String url, String furtherLines, Consumer<Process> meanwhile)
+            throws Exception {
         String page = Files.readString(Path.of("../../docs/nio.md"));
         int start = page.indexOf("```java") + "```java".length();
         String lines = page.substring(start, page.indexOf("```", start))
-                .replace("127.0.0.1:8420", URI.create(node.url()).getAuthority());
+                .replace("127.0.0.1:8420", URI.create(url).getAuthority());
         Path source = Files.writeString(
                 work.resolve("Example.java"),
                 "import java.net.URI; import java.nio.file.*; class Example { public static void main(String[] none) throws Exception {"
-                        + BUSY_POOL + lines + UNCLOSED_LOG + "}}");
+                        + BUSY_POOL + lines + furtherLines + "}}");
         Path output = work.resolve("output");
 
         Process example = new ProcessBuilder(
@@ -119,14 +158,11 @@ class ProgramsTest {
                 .redirectOutput(output.toFile())
                 .start();
         try {
+            meanwhile.accept(example);
             assertThat(example.waitFor(1, TimeUnit.MINUTES)).isTrue();
         } finally {
             example.destroyForcibly();
         }
-
-        assertThat(Files.readString(output)).endsWith("hello\n");
-        assertThat(node.client().blocking().readString("/reports/today.txt")).isEqualTo("hello");
-        assertThat(node.client().blocking().readString("/reports/log")).isEqualTo("main");
-        assertThat(node.client().blocking().readString("/reports/hook")).isEqualTo("hook");
+        return Files.readString(output);
     }
 }

@@ -376,6 +376,64 @@ class ProviderTest {
     }
 
     @Test
+    @Tag("full")
+    void aUser_copiesAReadOnlyFile_withItsAttributes() throws IOException {
+        URI uri = there.getPath("/").toUri();
+        there.close();
+        node.client().blocking().setMode("/", 0777);
+        node.client().blocking().accounts().addUser("root", List.of(), "a long password");
+        try (MetroonClient root =
+                Connection.open(uri.getAuthority(), Map.of("user", "root", "password", "a long password"), Map.of())) {
+            root.blocking().accounts().addUser("ada", List.of(), "a long password");
+        }
+        there = FileSystems.newFileSystem(uri, Map.of("user", "ada", "password", "a long password"));
+        Path file = Files.setAttribute(Files.writeString(there.getPath("/f"), "text"), "user:k", new byte[] {7});
+        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
+
+        Path copy = Files.copy(file, there.getPath("/g"), StandardCopyOption.COPY_ATTRIBUTES);
+
+        assertThat((byte[]) Files.getAttribute(copy, "user:k")).containsExactly(7);
+    }
+
+    @Test
+    void aTransferBeyondTheEnd_makesTheFileGrow() throws IOException {
+        try (FileChannel file =
+                FileChannel.open(here.getPath("/f"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            assertThat(file.transferFrom(Channels.newChannel(new ByteArrayInputStream(new byte[] {7})), 2, 1))
+                    .isOne();
+        }
+
+        assertThat(Files.readAllBytes(there.getPath("/f"))).containsExactly(0, 0, 7);
+    }
+
+    @Test
+    @Tag("full")
+    void aForgottenStream_givesItsHandleBack_andOneInUseKeepsIt() throws IOException {
+        Files.write(here.getPath("/f"), new byte[] {7});
+        Files.write(here.getPath("/g"), new byte[1]);
+        await().until(() -> handles() == 0);
+        try (InputStream kept = Files.newInputStream(here.getPath("/f"))) {
+            List<InputStream> forgotten = new ArrayList<>(List.of(Files.newInputStream(here.getPath("/g"))));
+            await().until(() -> handles() == 2);
+
+            forgotten.clear();
+
+            await().until(() -> {
+                System.gc();
+                return handles() == 1;
+            });
+            Files.delete(there.getPath("/f"));
+            assertThat(kept.read()).isEqualTo(7);
+        }
+    }
+
+    private long handles() {
+        return node.client().blocking().leases().list().stream()
+                .mapToLong(lease -> lease.handles())
+                .sum();
+    }
+
+    @Test
     void anUnfinishedCopyToAnotherFileSystem_isPrivate() throws IOException {
         Path file = Files.write(here.getPath("/f"), new byte[100]);
         Path copy = Files.createDirectory(there.getPath("/d")).resolve("f");

@@ -206,9 +206,7 @@ class RandomCallsTest {
                         return List.of(
                                 lock.isValid(),
                                 file.transferFrom(
-                                        Channels.newChannel(new ByteArrayInputStream(bytes)),
-                                        Math.min(offset, file.size()),
-                                        Long.MAX_VALUE),
+                                        Channels.newChannel(new ByteArrayInputStream(bytes)), offset, Long.MAX_VALUE),
                                 file.transferTo(offset / 2, Long.MAX_VALUE, Channels.newChannel(out)),
                                 file.position(),
                                 Arrays.toString(out.toByteArray()));
