@@ -33,8 +33,15 @@ public final class HeapBudget {
     private static final int TURNS_FOR_OLDEST = 8;
     private static final long THROTTLE_NANOS = TimeUnit.MINUTES.toNanos(1);
 
+    private enum Stage {
+        NEW,
+        BEGUN,
+        /** It has given its memory to others. */
+        YIELDED
+    }
+
     private record Waiter(
-            String client, long bytes, boolean hasBegun, long sinceNanos, Context context, Promise<Void> granted) {}
+            String client, long bytes, Stage stage, long sinceNanos, Context context, Promise<Void> granted) {}
 
     private final Queue<Waiter> waiters = new ArrayDeque<>();
     private final Map<String, Long> held = new HashMap<>();
@@ -151,17 +158,17 @@ public final class HeapBudget {
             return Future.failedFuture(HttpErrors.unavailable(
                     "too many transfers of " + client + " are waiting: the limit for a client is " + waitingMax / 2));
         }
-        return enqueue(bytes, client, hasBegun, context);
+        return enqueue(bytes, client, hasBegun ? Stage.BEGUN : Stage.NEW, context);
     }
 
-    /** The same for a transfer that has given its memory to others. It is never refused, but doesn't go before new ones. */
+    /** The same for a transfer that has given its memory to others. It is never refused, and overtakes nobody. */
     public synchronized Future<Void> reserveAgain(long bytes, String client, Context context) {
         grant();
-        return tryReserve(bytes, client) ? Future.succeededFuture() : enqueue(bytes, client, false, context);
+        return tryReserve(bytes, client) ? Future.succeededFuture() : enqueue(bytes, client, Stage.YIELDED, context);
     }
 
-    private Future<Void> enqueue(long bytes, String client, boolean hasBegun, Context context) {
-        Waiter waiter = new Waiter(client, bytes, hasBegun, clockNanos.getAsLong(), context, Promise.promise());
+    private Future<Void> enqueue(long bytes, String client, Stage stage, Context context) {
+        Waiter waiter = new Waiter(client, bytes, stage, clockNanos.getAsLong(), context, Promise.promise());
         waiters.add(waiter);
         return waiter.granted().future();
     }
@@ -223,10 +230,10 @@ public final class HeapBudget {
         Waiter newest = null;
         for (Waiter waiter : waiters) {
             if (isNext(waiter)) {
-                if (waiter.hasBegun() || (newest == null && keepsItsTurn(waiter))) {
+                if (waiter.stage() == Stage.BEGUN || (newest == null && keepsItsTurn(waiter))) {
                     return waiter;
                 }
-                newest = waiter;
+                newest = newest == null || waiter.stage() == Stage.NEW ? waiter : newest;
             }
         }
         return newest;

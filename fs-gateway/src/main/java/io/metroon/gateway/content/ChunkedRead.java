@@ -82,7 +82,7 @@ final class ChunkedRead implements ContentRead {
     public Future<Void> writeTo(BodyOutput out, long first, long length) {
         long end = first + length;
         AtomicLong sent = new AtomicLong(first);
-        // One walk for all turns: a new one would ask the namespace again, with a login that may have ended.
+        // One walk for all turns: each question to the namespace needs a login that may have ended.
         Pieces pieces = pieces(end);
         return AsyncLoop.whileTrue(() -> sent.get() == end
                 ? Future.succeededFuture(false)

@@ -25,6 +25,9 @@ final class Pieces {
     /** Of the bytes that the namespace keeps itself, about this many are held at a time. */
     static final int INLINE_BYTES = 128 << 10;
 
+    /** What a download may keep outside its budget, while it waits for its turn. */
+    private static final int INLINE_BYTES_KEPT = 8 << 10;
+
     private Source source;
     private final ChunkReader chunks;
     private final long end;
@@ -71,9 +74,13 @@ final class Pieces {
         });
     }
 
-    /** Frees the bytes that the namespace keeps itself. The walk then asks for them again. */
+    /** Frees the bytes that the namespace keeps itself, unless they are few. The walk then asks for them again. */
     void dropInline() {
-        if (known.stream().anyMatch(Piece.Bytes.class::isInstance)) {
+        if (known.stream()
+                        .filter(Piece.Bytes.class::isInstance)
+                        .mapToLong(Piece::length)
+                        .sum()
+                > INLINE_BYTES_KEPT) {
             known = List.of();
             knownEnd = 0;
         }

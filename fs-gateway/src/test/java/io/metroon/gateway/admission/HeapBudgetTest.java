@@ -53,6 +53,38 @@ final class HeapBudgetTest {
     }
 
     @Test
+    void underOverload_transfersThatHaveYieldedGoInTheirOrder_behindNewOnes(Vertx vertx) {
+        AtomicLong nanos = new AtomicLong();
+        HeapBudget budget = new HeapBudget(1, 100, nanos::get);
+        Context context = vertx.getOrCreateContext();
+        List<Integer> served = new CopyOnWriteArrayList<>();
+        assertThat(budget.tryReserve(1)).isTrue();
+        IntStream.range(0, 6)
+                .forEach(number -> (number == 3
+                                ? budget.reserve(1, context)
+                                : budget.reserveAgain(1, HeapBudget.NO_CLIENT, context))
+                        .onSuccess(granted -> {
+                            served.add(number);
+                            budget.release(1);
+                        }));
+        nanos.set(TimeUnit.SECONDS.toNanos(3));
+        budget.release(1);
+        await().until(() -> served.size() == 6);
+        assertThat(served).containsExactly(0, 3, 1, 2, 4, 5);
+    }
+
+    @Test
+    void aClientThatWaitsForItsOwnShare_wantsNoMemoryOfOthers(Vertx vertx) {
+        HeapBudget budget = new HeapBudget(8);
+        assertThat(budget.tryReserve(6, "greedy")).isTrue();
+        assertThat(budget.reserve(1, "greedy", vertx.getOrCreateContext()).isComplete())
+                .isFalse();
+
+        assertThat(budget.isAwaited("greedy")).isTrue();
+        assertThat(budget.isAwaited("other")).isFalse();
+    }
+
+    @Test
     void aSlowStore_leavesAClientAThirdOfItsShare_forAMinute() {
         AtomicLong nanos = new AtomicLong();
         HeapBudget budget = new HeapBudget(8, 100, nanos::get);
