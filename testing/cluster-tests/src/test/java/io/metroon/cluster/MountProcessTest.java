@@ -511,6 +511,72 @@ class MountProcessTest {
     }
 
     @Test
+    void aSignalToTheProcessOfAnEarlierMount_leavesTheLaterOne() throws Exception {
+        Path mounted = mounts.mount("/", "m");
+        ProcessHandle earlier = mounts.process("m");
+        try (var _ = Files.newDirectoryStream(mounted)) {
+            mounts.sh("fusermount3 -uz m");
+            mounts.mount("/", "m");
+
+            earlier.destroy();
+            Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !earlier.isAlive());
+        }
+
+        assertThat(mounts.sh("findmnt -no FSTYPE -M $PWD/m || true")).isEqualTo("fuse.metroon\n");
+        assertThat(mounts.process("m").isAlive()).isTrue();
+    }
+
+    /** A JVM starts programs through its jspawnhelper, which refuses a JVM of another version. */
+    @Test
+    void afterAnUpdateOfJava_aMountIsHandedOver_andSurvivesACrash() throws Exception {
+        Assumptions.assumeTrue(Program.mountsOutliveCrashes(), "needs Linux 6.9");
+        String metroon = Launcher.home().resolve("bin/metroon") + " ";
+        mounts.sh("home=" + System.getProperty("java.home") + "\n" + """
+                cp -Rs $home jdk
+                for file in bin/java lib/libjli.so lib/server/libjvm.so; do cp --remove-destination $home/$file jdk/$file; done
+                mkdir m
+                """);
+        mounts.sh("JAVA_HOME=$PWD/jdk " + metroon + "mount --data " + cluster.directory() + " / m");
+        // As the new JVM does it. The old one finds a helper that refuses it.
+        mounts.sh("rm jdk/bin/java; ln -s " + System.getProperty("java.home")
+                + "/bin/java jdk/bin/java; ln -sf /bin/false jdk/lib/jspawnhelper");
+
+        mounts.sh(metroon + "remount m");
+        // Other updates remove the directory.
+        mounts.sh("rm jdk/bin/java");
+        mounts.process("m").destroyForcibly();
+
+        Awaitility.await()
+                .atMost(Duration.ofMinutes(1))
+                .until(() -> mounts.sh("mkdir -p m/updated 2>&1 || true").isEmpty());
+        assertThat(mounts.sh("findmnt -no FSTYPE -M $PWD/m")).isEqualTo("fuse.metroon\n");
+    }
+
+    @Test
+    void rootsUnmountOfAnotherUsersMount_waitsForItsProcess() throws Exception {
+        Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root, to be two users");
+        Program.require("fusermount3", "setpriv");
+        Files.writeString(
+                mounts.directory("home").resolve("token"),
+                cluster.run("token", "create").out());
+        mounts.sh("cp -RL " + Launcher.home() + " home/dist; cp " + cluster.directory()
+                + "/certs/ca.crt home; mkdir home/m; chown -R 65534:65534 home; cd home; HOME=$PWD setpriv --reuid 65534 --regid 65534"
+                + " --clear-groups dist/bin/metroon mount --ca ca.crt --token-file token / m --endpoints "
+                + cluster.url(1).replace("http:", "https:"));
+
+        assertThat(mounts.sh("""
+                        state=$(echo home/.metroon/mounts/m-*)
+                        pid=$(cat $state/pid)
+                        kill -STOP $pid
+                        timeout -s KILL 60 home/dist/bin/metroon unmount home/m 2>&1 &
+                        until [ -e $state/sync-$pid ] || ! kill -0 $! 2>/dev/null; do sleep 0.02; done
+                        kill -9 $pid
+                        wait $! || echo "exit code $?"
+                        """))
+                .contains("is unmounted, but its process ended before it had stored everything", "exit code 1\n");
+    }
+
+    @Test
     void theHelperOfMount_takesTheOptionsOfFstab() throws Exception {
         cluster.run("mkdir", "-p", "/fstab/inside");
         Path data = cluster.directory();

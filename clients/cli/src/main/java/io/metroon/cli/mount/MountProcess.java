@@ -8,11 +8,13 @@ import io.metroon.fuse.LostChangesException;
 import io.metroon.fuse.Mount;
 import io.metroon.fuse.keeper.Keepers;
 import io.metroon.fuse.kernel.MountPoint;
+import io.metroon.fuse.linux.LocalIds;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -29,6 +31,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -263,9 +266,7 @@ record MountProcess(MountPoint point, Path state) {
             try {
                 mount.close();
             } finally {
-                if (!mount.isUnmounted()
-                        && !mount.isSuspended()
-                        && MountTable.typeAt(point.directory()).isPresent()) {
+                if (!mount.isUnmounted() && !mount.isSuspended() && isOwnMountThere(terminal)) {
                     point.unmount(true);
                 }
             }
@@ -273,6 +274,16 @@ record MountProcess(MountPoint point, Path state) {
         } catch (IOException failed) {
             terminal.err().println("metroon: " + failed.getMessage());
         }
+    }
+
+    /** This process outlives an unmount while a program or a bind mount uses it. Another may have mounted at the directory since. */
+    private boolean isOwnMountThere(Terminal terminal) throws IOException {
+        File shared = MountState.of(terminal.home(), point.directory()).toFile();
+        // Not by the pid file: closing it would end this process's lock.
+        boolean hasSuccessor = Stream.of(Objects.requireNonNullElse(shared.list(), new String[0]))
+                .filter(name -> name.startsWith(UNSTORED) && !name.equals(UNSTORED + ownId()))
+                .anyMatch(name -> Files.exists(Path.of("/proc", name.substring(UNSTORED.length()))));
+        return MountTable.typeAt(point.directory()).equals(Optional.of(MountPoint.TYPE)) && !hasSuccessor;
     }
 
     /** After a handover, the next process has changes to store. */
@@ -318,7 +329,11 @@ record MountProcess(MountPoint point, Path state) {
         try {
             top = FileChannel.open(point.directory());
         } catch (FileSystemException deadOrOfAnother) {
-            point.unmount(false);
+            if (deadOrOfAnother instanceof AccessDeniedException && LocalIds.geteuid() == 0) {
+                unmountByHelper();
+            } else {
+                point.unmount(false);
+            }
             return;
         }
         try (top) {
@@ -330,6 +345,19 @@ record MountProcess(MountPoint point, Path state) {
                     unstored);
         }
         point.unmount(false);
+    }
+
+    /** The helper of umount(8) finds the process of another user's mount, and waits for it. */
+    private void unmountByHelper() throws IOException {
+        Process helper = new ProcessBuilder(
+                        launcher().resolveSibling("umount.fuse.metroon").toString(),
+                        point.directory().toString())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(helper.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+        if (helper.onExit().join().exitValue() != 0) {
+            throw new IOException(said.replaceFirst("^umount: ", ""));
+        }
     }
 
     /** Unmounts, and waits until the process has stored everything. */
