@@ -323,6 +323,31 @@ class NodeTest {
         assertThat(shell("touch one/_SUCCESS")).contains("Read-only");
     }
 
+    @Test
+    void afterACrashHasLostWritesInPlace_aNewPodGetsAMountInWhichItCanReadTheFile() throws Exception {
+        assumeMountsSurviveCrashes();
+        publish("one", false, "");
+        assertThat(shell("echo kept >one/f")).isEmpty();
+        assertThat(mounts.suspend()).isTrue();
+        Process doomed = ServingProcess.start(driver, worker);
+        Process pod = new ProcessBuilder("sh", "-ec", "exec 1<>one/f; echo lost; kill -9 " + doomed.pid() + "; read _")
+                .directory(work.toFile())
+                .start();
+        try {
+            assertThat(doomed.waitFor(1, TimeUnit.MINUTES)).isTrue();
+        } finally {
+            doomed.destroyForcibly().waitFor();
+            takeOver();
+            pod.getOutputStream().close();
+        }
+        pod.waitFor();
+
+        await().pollInSameThread().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            publish("two", false, "");
+            assertThat(shell("cat two/f")).isEqualTo("kept");
+        });
+    }
+
     /** A mount with the option "trace" calls this in the thread that serves a request. */
     private void log(String line) {
         if (line.contains("STATFS") && outOfMemory.getAndSet(false)) {

@@ -931,6 +931,13 @@ public final class OpenFile implements AutoCloseable {
         }
     }
 
+    /** Whether this client knows that the lease of its handle has ended. */
+    public boolean isFenced() {
+        synchronized (calls.monitor) {
+            return handle != null && liveHandle().isEmpty();
+        }
+    }
+
     /** Its handle in the cluster; empty while it has none. */
     public Optional<Handle> handle() {
         return Optional.ofNullable(handle).map(OpenHandle::id);

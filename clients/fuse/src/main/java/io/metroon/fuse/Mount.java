@@ -480,7 +480,7 @@ public final class Mount {
         return ended.isDone() && !ended.isCompletedExceptionally() && !suspended;
     }
 
-    /** Whether it is read-only because a crash has lost writes, and their program has closed the file without being told. */
+    /** Whether it is read-only, or a file unreadable, because a crash has lost writes, and their program has closed the file without being told. */
     public boolean isReadOnlyAfterCrash() {
         Volume parts = volume;
         return parts != null && parts.isReadOnlyAfterCrash();

@@ -1142,6 +1142,46 @@ class RestartTest {
     }
 
     @Test
+    void aLockThatWasLostBeforeARemount_stopsNoOtherProgram() throws IOException {
+        try (Machine here = mount(false)) {
+            var holder = here.kernel.open(ROOT, "lock", ModelKernel.O_RDWR | ModelKernel.O_CREAT);
+            lock(here, holder, true, LockType.EXCLUSIVE);
+            rest.leases().list().forEach(lease -> rest.leases().evict(lease.id()));
+            assertThatThrownBy(() -> lock(here, holder, true, LockType.EXCLUSIVE))
+                    .hasMessage("EIO");
+            here.kernel.writeFile(ROOT, "other", "before");
+
+            here.restart(false, () -> {});
+
+            here.kernel.writeFile(ROOT, "other", "after");
+            assertThatThrownBy(() -> here.kernel.write(holder, 0, "x")).hasMessage("EIO");
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aFileThatACrashHasLeftUnreadable_spoilsTheMountForNewPrograms_whileItHasAName(boolean removedBefore)
+            throws IOException {
+        rest.createFile("/f");
+        try (Machine here = mount(false)) {
+            var file = here.kernel.open(ROOT, "f", ModelKernel.O_RDWR);
+            if (removedBefore) {
+                here.kernel.remove(ROOT, "f", false);
+            }
+            here.kernel.write(file, 0, "lost");
+            here.restart(true, () -> {});
+            assertThatThrownBy(() -> here.kernel.close(file)).hasMessage("EIO");
+
+            if (!removedBefore) {
+                assertThat(here.volume.isReadOnlyAfterCrash()).isTrue();
+                here.kernel.remove(ROOT, "f", false);
+            }
+
+            assertThat(here.volume.isReadOnlyAfterCrash()).isFalse();
+        }
+    }
+
+    @Test
     void aLogThatWasSyncedUnderADelegation_goesOnAfterACrash() throws IOException {
         try (Machine here = mount(true)) {
             here.kernel.mkdir(ROOT, "d");

@@ -36,6 +36,8 @@ final class Damage {
     private static final long IN_PLACE = 1;
     private static final long UNTOLD = 2;
     private static final long HANDED_OVER = 4;
+    /** Only beside {@link #IN_PLACE}: the file has lost a name, so new programs are unlikely to meet it. */
+    private static final long NAMELESS = 8;
 
     private final SharedState state;
     private final Map<Long, Integer> slots = new HashMap<>();
@@ -55,7 +57,7 @@ final class Damage {
             return;
         }
         if (!hasName || (one.isReader() && !one.has(Descriptor.LOCKED))) {
-            change(one.node, IN_PLACE, 0);
+            change(one.node, hasName ? IN_PLACE : IN_PLACE | NAMELESS, 0);
         }
         if (hasName && !one.has(Descriptor.WRITING)) {
             change(one.node, UNTOLD, 0);
@@ -88,14 +90,14 @@ final class Damage {
     /** An fsync of the file has failed, or the file is empty now. */
     void forget(long node) {
         if (marks.containsKey(node)) {
-            change(node, 0, IN_PLACE | UNTOLD | HANDED_OVER);
+            change(node, 0, IN_PLACE | NAMELESS | UNTOLD | HANDED_OVER);
         }
     }
 
     /** The file has lost its name. Descriptors and other names may still lead to it. */
     void removed(long node) {
         if (marks.containsKey(node)) {
-            change(node, 0, UNTOLD | HANDED_OVER);
+            change(node, has(node, IN_PLACE) ? NAMELESS : 0, UNTOLD | HANDED_OVER);
         }
     }
 
@@ -110,7 +112,7 @@ final class Damage {
     void reportAll() {
         List<Long> untold = untold();
         if (!untold.isEmpty()) {
-            untold.forEach(this::removed);
+            untold.forEach(node -> change(node, 0, UNTOLD | HANDED_OVER));
             throw Errno.EIO.exception();
         }
     }
@@ -121,10 +123,10 @@ final class Damage {
         }
     }
 
-    /** Whether a loss keeps the mount read-only, and none of these descriptors is left through which a program could learn of it. */
+    /** Whether a loss keeps the mount read-only or a file unreadable, and none of these descriptors is left through which a program could learn of it. */
     boolean hasAbandonedLoss(Collection<Descriptor> open) {
         return marks.keySet().stream()
-                .anyMatch(node -> has(node, UNTOLD)
+                .anyMatch(node -> (has(node, UNTOLD) || (has(node, IN_PLACE) && !has(node, NAMELESS)))
                         && open.stream()
                                 .noneMatch(one -> one.node == node && one.isWriter() && one.has(Descriptor.BROKEN)));
     }

@@ -115,6 +115,12 @@ public final class Descriptors extends Forwarding.OfFiles<Caller> {
         Set<Long> holders = new HashSet<>();
         for (Descriptor one : open.values()) {
             update(one);
+            if (one.mayHoldLock()
+                    && handles.file(one.handle).filter(OpenFile::isFenced).isPresent()) {
+                // This process has gone on without that lock, so the next one does too.
+                one.fail();
+                one.setOwners(Set.of());
+            }
             if (one.mayHoldLock()) {
                 holders.add(one.handle);
             }

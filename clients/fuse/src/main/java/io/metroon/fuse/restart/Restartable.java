@@ -148,7 +148,7 @@ public final class Restartable extends Forwarding<Caller> {
         return !expiry.isDone();
     }
 
-    /** Whether the mount is read-only because a crash has lost writes, and their program has closed the file without being told. */
+    /** Whether the mount is read-only, or a file unreadable, because a crash has lost writes, and their program has closed the file without being told. */
     public boolean isReadOnlyAfterCrash() {
         return files.hasAbandonedLoss();
     }
