@@ -659,9 +659,9 @@ def options() -> argparse.Namespace:
     parser = argparse.ArgumentParser(prog="mounts.sh", description=__doc__)
     parser.add_argument("--quick", action="store_true", help="other defaults: one round, 100 files, 16 MiB, the shortest warm-up")
     parser.add_argument("--rounds", type=int, default=3, help="measured rounds (default: 3)")
-    parser.add_argument("--warm-up", type=int, default=120, metavar="SECONDS",
+    parser.add_argument("--warm-up", type=int, default=600, metavar="SECONDS",
                         help="each system runs small jobs once. Metroon repeats them, and then each one that only reads, until the rate levels off: "
-                             "each time for at most so long (default: 120)")
+                             "each time for at most so long (default: 600)")
     parser.add_argument("--files", type=int, default=1000, help="files, appends and random accesses of a job (default: 1000)")
     parser.add_argument("--mebibytes", type=int, default=256, help="size of the large file (default: 256)")
     parser.add_argument("--jobs", type=some_of([*JOBS, *LONE_JOBS]), default=[*JOBS, "lone"], help=",".join([*JOBS, *LONE_JOBS]))
