@@ -276,7 +276,7 @@ record MountProcess(MountPoint point, Path state) {
         }
     }
 
-    /** This process outlives an unmount while a program or a bind mount uses it. Another may have mounted at the directory since. */
+    /** This process outlives an unmount while a program or a bind mount uses it. The same user may have mounted at the directory since. */
     private boolean isOwnMountThere(Terminal terminal) throws IOException {
         File shared = MountState.of(terminal.home(), point.directory()).toFile();
         // Not by the pid file: closing it would end this process's lock.
