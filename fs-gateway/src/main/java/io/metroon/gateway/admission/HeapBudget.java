@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * so that its slow transfers don't block others. Thread-safe.
  *
  * <p>Under lasting overload that order would serve only requests whose clients are about to give up. So once the oldest has waited for two
- * seconds, transfers that have begun go first, and then the newest request. Every eighth turn is still the oldest's, so that all get theirs.
+ * seconds, transfers that have begun go first, then the newest request, and then those that have yielded. Every eighth turn is still the oldest's, so that all get theirs.
  */
 public final class HeapBudget {
     /** No particular client, without a limit of its own. */

@@ -84,6 +84,8 @@ final class Pieces {
             known = List.of();
             knownEnd = 0;
         }
+        // A view would keep the pieces that were passed.
+        known = List.copyOf(known);
     }
 
     /** Sorted pieces without those that end before an offset. */
