@@ -416,7 +416,7 @@ class ProviderTest {
             List<InputStream> forgotten = new ArrayList<>(List.of(Files.newInputStream(here.getPath("/g"))));
             await().until(() -> handles() == 2);
 
-            forgotten.clear();
+            assertThat(forgotten.remove(0).read()).isZero();
 
             await().until(() -> {
                 System.gc();

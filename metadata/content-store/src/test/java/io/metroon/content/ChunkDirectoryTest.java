@@ -141,7 +141,7 @@ class ChunkDirectoryTest {
 
         assertThat(directory.readFromMemory(chunk, 0, 100)).isNull();
         fails(Kind.DAMAGED, () -> directory.read(chunk, 0, 100));
-        ChunkDirectory restarted = ChunkDirectory.open(file(chunk).getParent().getParent());
+        ChunkDirectory restarted = ChunkDirectory.open(temporary.resolve("content"));
         fails(Kind.DAMAGED, () -> restarted.read(chunk, 0, chunk.length()));
 
         directory.write(chunk, sound);
