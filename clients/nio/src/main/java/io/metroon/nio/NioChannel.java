@@ -386,6 +386,10 @@ final class NioChannel extends FileChannel {
     public long transferFrom(ReadableByteChannel source, long offset, long count) throws IOException {
         requireNotNegative(Math.min(offset, count));
         requireWritable();
+        // The contract of FileChannel before Java 21. Since then the file grows.
+        if (Runtime.version().feature() < 21 && offset > size()) {
+            return 0;
+        }
         ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(count, TRANSFER_BYTES));
         long done = 0;
         while (done < count && source.read(buffer.clear().limit((int) Math.min(count - done, TRANSFER_BYTES))) > 0) {
