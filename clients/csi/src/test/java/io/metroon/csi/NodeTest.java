@@ -293,18 +293,7 @@ class NodeTest {
     void afterACrashHasLostWrites_aNewPodGetsAMountThatItCanWrite() throws Exception {
         assumeMountsSurviveCrashes();
         publish("one", false, "");
-        assertThat(mounts.suspend()).isTrue();
-        Process doomed = ServingProcess.start(driver, worker);
-        // Only built-in commands: a child would flush the file when it closes its copy.
-        Process pod = new ProcessBuilder("sh", "-ec", "exec >one/f; echo lost; kill -9 " + doomed.pid() + "; read _")
-                .directory(work.toFile())
-                .start();
-        try {
-            assertThat(doomed.waitFor(1, TimeUnit.MINUTES)).isTrue();
-        } finally {
-            doomed.destroyForcibly().waitFor();
-            takeOver();
-        }
+        Process pod = crashDuringAWrite(">one/f");
         try {
             // The writer may still learn of its loss, and then go on beside a second mount.
             publish("two", false, "");
@@ -328,9 +317,23 @@ class NodeTest {
         assumeMountsSurviveCrashes();
         publish("one", false, "");
         assertThat(shell("echo kept >one/f")).isEmpty();
+        Process pod = crashDuringAWrite("1<>one/f");
+        pod.getOutputStream().close();
+        pod.waitFor();
+
+        await().pollInSameThread().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
+            publish("two", false, "");
+            assertThat(shell("cat two/f")).isEqualTo("kept");
+        });
+    }
+
+    /** Returns the writer, which keeps the file open until its input ends. */
+    private Process crashDuringAWrite(String redirection) throws Exception {
         assertThat(mounts.suspend()).isTrue();
         Process doomed = ServingProcess.start(driver, worker);
-        Process pod = new ProcessBuilder("sh", "-ec", "exec 1<>one/f; echo lost; kill -9 " + doomed.pid() + "; read _")
+        // Only built-in commands: a child would flush the file when it closes its copy.
+        Process pod = new ProcessBuilder(
+                        "sh", "-ec", "exec " + redirection + "; echo lost; kill -9 " + doomed.pid() + "; read _")
                 .directory(work.toFile())
                 .start();
         try {
@@ -338,14 +341,8 @@ class NodeTest {
         } finally {
             doomed.destroyForcibly().waitFor();
             takeOver();
-            pod.getOutputStream().close();
         }
-        pod.waitFor();
-
-        await().pollInSameThread().atMost(Duration.ofSeconds(30)).untilAsserted(() -> {
-            publish("two", false, "");
-            assertThat(shell("cat two/f")).isEqualTo("kept");
-        });
+        return pod;
     }
 
     /** A mount with the option "trace" calls this in the thread that serves a request. */

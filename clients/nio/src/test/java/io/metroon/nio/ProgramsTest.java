@@ -49,10 +49,13 @@ class ProgramsTest {
     """;
 
     private static final String EXIT_DURING_A_CLOSE = """
-    var last = new java.io.PrintStream(Files.newOutputStream(reports.resolve("last")));
+    var channel = Files.newByteChannel(reports.resolve("last"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+    var last = new java.io.PrintStream(java.nio.channels.Channels.newOutputStream(channel));
     last.print("last words");
-    Thread.ofPlatform().daemon().start(last::close);
-    Thread.sleep(300);
+    Thread closer = Thread.ofPlatform().daemon().start(last::close);
+    while (channel.isOpen() || closer.getState() == Thread.State.RUNNABLE) {
+        Thread.onSpinWait();
+    }
     System.exit(0);
     """;
 
