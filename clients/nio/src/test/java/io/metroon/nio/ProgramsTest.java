@@ -49,13 +49,10 @@ class ProgramsTest {
     """;
 
     private static final String EXIT_DURING_A_CLOSE = """
-    var channel = Files.newByteChannel(reports.resolve("last"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-    var last = new java.io.PrintStream(java.nio.channels.Channels.newOutputStream(channel));
+    var last = new java.io.PrintStream(Files.newOutputStream(reports.resolve("last")));
     last.print("last words");
-    Thread closer = Thread.ofPlatform().daemon().start(last::close);
-    while (channel.isOpen() || closer.getState() == Thread.State.RUNNABLE) {
-        Thread.onSpinWait();
-    }
+    Thread.ofPlatform().daemon().start(last::close);
+    Thread.sleep(300); // nothing shows that the close has reached its wait
     System.exit(0);
     """;
 
