@@ -62,8 +62,9 @@ public final class DrillCommand extends LocalCommand {
     void run(Output out) throws IOException {
         long began = System.nanoTime();
         try (Archive archive = identity.archive(location)) {
+            History history;
             try {
-                History history = History.of(archive, historyNumber);
+                history = History.of(archive, historyNumber);
                 history.choice().ifPresent(out::progress);
                 out.result(drill(history, began));
             } catch (IdentityException notTheArchivesFault) {
@@ -72,7 +73,7 @@ public final class DrillCommand extends LocalCommand {
                 reportFailure(archive, began, out);
                 throw e;
             }
-            archive.report(new DrillResult(true, System.currentTimeMillis(), millisSince(began)));
+            history.archive().report(new DrillResult(true, System.currentTimeMillis(), millisSince(began)));
         }
     }
 

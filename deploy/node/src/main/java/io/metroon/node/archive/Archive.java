@@ -5,6 +5,7 @@ import io.metroon.content.ContentStoreException;
 import io.metroon.content.Hashes;
 import io.metroon.content.KeySource;
 import io.metroon.content.ObjectStore;
+import io.metroon.content.Transfers;
 import io.metroon.namespace.extent.PackPlan;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
@@ -24,7 +25,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +48,8 @@ public final class Archive implements AutoCloseable {
     private static final String BEGIN = "begin";
     private static final String HEAD = "head";
     private static final String DRILL = "drill";
+    private static final String DRILLED = "drilled";
+    private static final String BEGAN = "began";
     private static final String BUCKET = "bucket";
     private static final int TEXT_BYTES_MAX = 4_096;
     private static final int PART_BYTES = 4 << 20;
@@ -260,6 +262,36 @@ public final class Archive implements AutoCloseable {
         return next;
     }
 
+    /**
+     * When this history began. The first call notes that, since retention deletes the first base.
+     *
+     * @param nowMillis counts if there is no base yet
+     */
+    long beganMillis(long nowMillis) throws IOException {
+        Optional<Long> noted = number(store, BEGAN, "");
+        if (noted.isPresent()) {
+            return noted.get();
+        }
+        long began = bases().stream().mapToLong(Base::timeMillis).min().orElse(nowMillis);
+        try {
+            put(store, BEGAN, began + "\n");
+        } catch (IOException full) {
+            // Retention must still run, and the next call tries again.
+        }
+        return began;
+    }
+
+    /** The number that follows a prefix in an object of one line; empty if it is absent, damaged, or has another form. */
+    private Optional<Long> number(ObjectStore from, String name, String prefix) throws IOException {
+        try {
+            return text(from, name)
+                    .filter(line -> line.matches(prefix + "[0-9]{1,18}\n"))
+                    .map(line -> Long.parseLong(line.substring(prefix.length()).strip()));
+        } catch (DamagedException e) {
+            return Optional.empty();
+        }
+    }
+
     /** What the last writer of this history has left as its sign; empty if there is none. */
     String head() throws IOException {
         try {
@@ -384,9 +416,9 @@ public final class Archive implements AutoCloseable {
         return "the archive's " + prefix(history) + name;
     }
 
-    /** Writes the parts of a base, which counts only after {@link #commit}. Fails after any part if {@code stopped}. */
-    Base writeParts(NamespaceState state, long timeMillis, BooleanSupplier stopped) throws IOException {
-        PartWriter parts = new PartWriter(state.revision(), timeMillis, stopped);
+    /** Writes the parts of a base, which counts only after {@link #commit}. {@code afterPart} can give it up. */
+    Base writeParts(NamespaceState state, long timeMillis, Transfers.Transfer afterPart) throws IOException {
+        PartWriter parts = new PartWriter(state.revision(), timeMillis, afterPart);
         Namespace.writeSnapshot(state, parts);
         parts.endPart();
         return new Base(state.revision(), timeMillis, parts.written);
@@ -397,13 +429,13 @@ public final class Archive implements AutoCloseable {
         private final ByteArrayOutputStream part = new ByteArrayOutputStream();
         private final long revision;
         private final long timeMillis;
-        private final BooleanSupplier stopped;
+        private final Transfers.Transfer afterPart;
         private long written;
 
-        PartWriter(long revision, long timeMillis, BooleanSupplier stopped) {
+        PartWriter(long revision, long timeMillis, Transfers.Transfer afterPart) {
             this.revision = revision;
             this.timeMillis = timeMillis;
-            this.stopped = stopped;
+            this.afterPart = afterPart;
         }
 
         @Override
@@ -427,9 +459,7 @@ public final class Archive implements AutoCloseable {
             store.put(name(PARTS, revision, timeMillis, written / PART_BYTES), part.toByteArray());
             written += part.size();
             part.reset();
-            if (stopped.getAsBoolean()) {
-                throw new IOException("the base was given up");
-            }
+            afterPart.run();
         }
     }
 
@@ -476,9 +506,18 @@ public final class Archive implements AutoCloseable {
         return new PieceStream(chunks.size(), number -> reader.read(chunks.get(number)));
     }
 
-    /** Leaves the result of a drill for the leader, which shows it in its metrics. */
+    /** Leaves the result of a drill of this history for the leader, which shows it in its metrics. */
     public void report(DrillResult result) throws IOException {
+        if (result.passed() && histories() > 1) {
+            // Apart, since earlier releases take another form of the result for a failure.
+            put(root, DRILLED, result.endMillis() + " " + history + '\n');
+        }
         put(root, DRILL, result.encode());
+    }
+
+    /** The number of the history that a drill has checked; empty if the drill didn't say. */
+    Optional<Long> historyOf(DrillResult drill) throws IOException {
+        return number(root, DRILLED, drill.endMillis() + " ");
     }
 
     Optional<DrillResult> lastDrill() throws IOException {

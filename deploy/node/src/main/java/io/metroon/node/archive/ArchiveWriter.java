@@ -88,6 +88,9 @@ final class ArchiveWriter {
     private volatile String deletionAlarm = "";
     private volatile boolean stopped;
     private volatile boolean followsPlain;
+    /** Whether an earlier history has revisions within the time of retention. */
+    private volatile boolean retainsEarlier;
+
     private volatile long completeMillis;
     private volatile List<ArchiveStatus.Range> ranges = List.of();
     private volatile Optional<DrillResult> drill = Optional.empty();
@@ -201,8 +204,16 @@ final class ArchiveWriter {
     /** Another user may have left the result. The archive can be written without it. */
     private void readDrill() {
         try {
-            drill = archive.lastDrill();
-            drillAlarm = "";
+            Optional<DrillResult> last = archive.lastDrill();
+            Optional<Long> other = histories > 1 && last.isPresent()
+                    ? archive.historyOf(last.get()).filter(number -> number != archive.history())
+                    : Optional.empty();
+            drill = other.isPresent() ? Optional.empty() : last;
+            drillAlarm = logged(
+                    drillAlarm,
+                    other.map(number -> "the last drill checked history " + number
+                                    + " of the archive, but this cluster writes number " + archive.history())
+                            .orElse(""));
         } catch (IOException e) {
             drill = Optional.empty();
             drillAlarm = logged(drillAlarm, "the result of the archive's last drill can't be read: " + reason(e));
@@ -255,20 +266,21 @@ final class ArchiveWriter {
                 && Math.abs(nowMillis - steppedMillis) < IDLE_BUCKET_MILLIS;
     }
 
-    /** See {@code ArchiveProgress}. Another history that was written lately may need any chunk. */
+    /** See {@code ArchiveProgress}. Another history may need any chunk, if it was written lately or is retained. */
     long oldestRevision() {
         List<ArchiveStatus.Range> offered = ranges;
-        return offered.isEmpty() || !historyAlarm.isEmpty() || isPlainRetained(offered.get(0))
+        return offered.isEmpty() || !historyAlarm.isEmpty() || retainsEarlier || isPlainRetained(offered.get(0))
                 ? 0
                 : offered.get(0).from();
     }
 
     /** Whether the plain archive has revisions within the time of retention, which may need any chunk too. */
     private boolean isPlainRetained(ArchiveStatus.Range first) {
-        return followsPlain
-                && Math.min(source.nowMillis(), namespace.nowMillis())
-                                - first.fromTime().toEpochMilli()
-                        < retention.archiveKeepMillis();
+        return followsPlain && isRetained(first.fromTime().toEpochMilli());
+    }
+
+    private boolean isRetained(long timeMillis) {
+        return Math.min(source.nowMillis(), namespace.nowMillis()) - timeMillis < retention.archiveKeepMillis();
     }
 
     long copiedRevision() {
@@ -372,9 +384,11 @@ final class ArchiveWriter {
     private void noteRivals(long nowMillis) throws IOException {
         if (histories == 1) {
             historyAlarm = "";
+            retainsEarlier = false;
         } else if (Math.abs(nowMillis - rivalsReadMillis) >= RETRY_MILLIS) {
             // The beginning of this history counts too: the other may have been idle for long.
-            long lastMillis = archive.history() == 1 ? 0 : beganMillis(nowMillis);
+            long lastMillis = archive.history() == 1 ? 0 : archive.beganMillis(nowMillis);
+            retainsEarlier = isRetained(lastMillis) && hasEarlierBases();
             for (int number = 1; number <= histories; number++) {
                 Matcher signed = SIGNATURE.matcher(archive.history(number).head());
                 if (number != archive.history() && signed.matches()) {
@@ -392,8 +406,13 @@ final class ArchiveWriter {
         }
     }
 
-    private long beganMillis(long nowMillis) throws IOException {
-        return archive.bases().stream().mapToLong(Base::timeMillis).min().orElse(nowMillis);
+    private boolean hasEarlierBases() throws IOException {
+        for (int number = archive.history() - 1; number > 0; number--) {
+            if (!archive.history(number).bases().isEmpty()) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private void append(Catalog known) throws IOException {
@@ -411,13 +430,14 @@ final class ArchiveWriter {
                 continue;
             }
             Segment segment = archive.append(complete);
+            if (!archive.head().equals(head)) {
+                // The next step compares. The segment doesn't count, since it may lie below the mount point of a share
+                // that is away.
+                return;
+            }
             copiedRevision = segment.last();
             known.segments().add(segment);
             bytes.addAndGet(segment.bytes());
-            if (!archive.head().equals(head)) {
-                // The next step compares.
-                return;
-            }
             sign(segment.last());
             batch = confirmedAfter(segment.last());
         }
@@ -540,12 +560,21 @@ final class ArchiveWriter {
         requireRunning();
         Optional<byte[]> content = source.read(chunk);
         if (content.isPresent()) {
+            requirePresent(into);
             into.store().put(Archive.name(Archive.CHUNKS, chunk), content.get());
+            requirePresent(into);
             bytes.addAndGet(chunk.length());
         } else {
             requireRunning();
         }
         return content.isPresent();
+    }
+
+    /** A share can be unmounted at any moment, and what is written then lands below its mount point. */
+    private void requirePresent(Archive history) throws IOException {
+        if (!isInBucket() && history.histories() == 0) {
+            throw new IOException("it has vanished from archive.location");
+        }
     }
 
     /** One unreadable file must not end the archiving of all others. */
@@ -620,11 +649,15 @@ final class ArchiveWriter {
         Base base;
         try (hold) {
             requireConfirmed(state.revision());
-            base = history.writeParts(state, timeMillis, () -> stopped);
+            base = history.writeParts(state, timeMillis, () -> {
+                requireRunning();
+                requirePresent(history);
+            });
             if (!refers(history)) {
                 copyChunks(base, history, false);
             }
             requireRunning();
+            requirePresent(history);
         } catch (IOException | RuntimeException e) {
             history.discardParts(state.revision(), timeMillis);
             throw e;

@@ -59,6 +59,7 @@ public final class Archiver implements AutoCloseable {
     /** The newest writer, also after its term: a node that stops gives up the lead first. For the log's thread. */
     private @Nullable ArchiveWriter lastWriter;
 
+    private volatile String failure = "";
     private long steppedNanos;
 
     /**
@@ -132,7 +133,20 @@ public final class Archiver implements AutoCloseable {
         return Optional.ofNullable(writer);
     }
 
+    /** An exception would end all further ticks. A damaged store throws one, and can be rebuilt while the node runs. */
     private void tick(Replica<?> serving) {
+        try {
+            stepIfDue(serving);
+            failure = "";
+        } catch (RuntimeException e) {
+            if (failure.isEmpty()) {
+                LOG.error("the archive can't be written", e);
+            }
+            failure = "the archive can't be written: " + e;
+        }
+    }
+
+    private void stepIfDue(Replica<?> serving) {
         if (!content.leads() || serving.isQuarantined() || namespace.revision() == 0 || mustSwitch()) {
             writer().ifPresent(ArchiveWriter::stop);
             writer = null;
@@ -255,7 +269,8 @@ public final class Archiver implements AutoCloseable {
 
     /** Alarms for the operator, a sentence each. */
     public List<String> alarms() {
-        return writer().map(ArchiveWriter::alarms).orElse(List.of());
+        String ofTick = failure;
+        return ofTick.isEmpty() ? writer().map(ArchiveWriter::alarms).orElse(List.of()) : List.of(ofTick);
     }
 
     /**

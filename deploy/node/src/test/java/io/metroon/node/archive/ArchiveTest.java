@@ -28,6 +28,7 @@ import io.metroon.node.status.ArchiveStatus;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.HashMap;
@@ -35,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -66,6 +68,7 @@ class ArchiveTest implements ArchiveWriter.Source {
 
     private String locked = "";
     private Runnable beforeRead = () -> {};
+    private Consumer<String> beforeWrite = name -> {};
     private Optional<String> bucket = Optional.empty();
     private Archive archive;
     private ArchiveWriter writer;
@@ -310,6 +313,55 @@ class ArchiveTest implements ArchiveWriter.Source {
         assertThat(writer.status().ranges()).map(ArchiveStatus.Range::to).containsExactly(namespace.revision());
     }
 
+    /** An empty mount point takes the place of the share while one chunk is read, for a segment or for a base. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aShareThatIsAwayForAMoment_getsNothingBelowItsMountPoint_andOffersOnlyWhatIsWhole(
+            boolean inBase, @TempDir Path away) throws IOException {
+        Path share = away.resolve("share");
+        put("/a", 1);
+        put("/b", 1);
+        for (int i = 0; inBase && i < 3; i++) {
+            putInline("/fills-the-tail");
+        }
+        beforeRead = () -> {
+            beforeRead = () -> {};
+            assertThat(directory.toFile().renameTo(share.toFile())
+                            && directory.toFile().mkdir())
+                    .isTrue();
+        };
+        writer.step();
+
+        assertThat(directory).isEmptyDirectory();
+        assertThat(writer.alarms()).anyMatch(alarm -> alarm.contains("has vanished"));
+        Files.move(share, directory, StandardCopyOption.REPLACE_EXISTING);
+        nowMillis += 60_000;
+        settle();
+        assertThat(writer.alarms()).isEmpty();
+        requireExact(namespace.revision());
+    }
+
+    @Test
+    void aSegmentThatWentBelowTheMountPoint_isWrittenAgain(@TempDir Path away) throws IOException {
+        put("/a", 1);
+        settle();
+        Path share = away.resolve("share");
+        put("/b", 1);
+        beforeWrite = name -> {
+            if (name.startsWith(Archive.LOG)) {
+                beforeWrite = any -> {};
+                assertThat(directory.toFile().renameTo(share.toFile())).isTrue();
+            }
+        };
+        writer.step();
+        assertThat(writer.copiedRevision()).isEqualTo(2);
+
+        Files.move(directory, away.resolve("below"));
+        Files.move(share, directory);
+        settle();
+        requireExact(3);
+    }
+
     @Test
     void anotherLocation_andARestoredCluster_beginAnArchiveUnasked(@TempDir Path away) throws IOException {
         apply(new Command.Content(new ContentChange.UseArchive(cluster, "/former")));
@@ -492,6 +544,7 @@ class ArchiveTest implements ArchiveWriter.Source {
 
         @Override
         public void put(String name, byte[] bytes) throws IOException {
+            beforeWrite.accept(name);
             writing().put(name, bytes);
         }
 

@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,12 @@ class HistoriesTest {
     Path directory;
 
     private long nowMillis = 1_800_000_000_000L;
+    private ArchiveSettings settings;
+
+    @BeforeEach
+    void configure() {
+        settings = ArchiveSettings.at(directory.toString());
+    }
 
     /** The cluster that was set back has written fewer entries than were given up, as many, or more. */
     @ParameterizedTest
@@ -178,6 +185,68 @@ class HistoriesTest {
     }
 
     @Test
+    void aDrillOfAnotherHistory_isAnAlarm_andDoesNotCount() throws IOException {
+        Cluster setBack = setBack();
+        passHours(25, setBack);
+
+        archive().history(1).report(new DrillResult(true, nowMillis, 1));
+        assertThat(setBack.settle().writer.alarms()).singleElement().asString().contains("checked history 1");
+        assertThat(setBack.writer.passedDrill()).isEmpty();
+
+        archive().history(2).report(new DrillResult(true, nowMillis + 1, 1));
+        assertThat(setBack.settle().writer.alarms()).isEmpty();
+        assertThat(setBack.writer.passedDrill()).isPresent();
+    }
+
+    @Test
+    void theAlarm_endsAfterADay_alsoIfEveryBaseIsYounger() throws IOException {
+        settings = keeping(2);
+        Cluster setBack = setBack();
+
+        passHours(25, setBack);
+
+        assertThat(archive().history(2).bases()).hasSizeLessThan(5);
+        assertThat(setBack.writer.alarms()).isEmpty();
+        assertThat(setBack.copy().settle().writer.oldestRevision()).isPositive();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void anEarlierHistory_keepsItsChunksForTheTimeOfRetention_unlessItIsRemoved(boolean removed, @TempDir Path away)
+            throws IOException {
+        settings = keeping(40);
+        Cluster setBack = setBack();
+        passHours(30, setBack);
+        assertThat(setBack.writer.oldestRevision()).isZero();
+
+        if (removed) {
+            Files.move(directory.resolve(Archive.BASES), away.resolve("removed"));
+        }
+        passHours(removed ? 1 : 11, setBack);
+
+        assertThat(setBack.writer.oldestRevision()).isPositive();
+    }
+
+    private ArchiveSettings keeping(int hours) {
+        return new ArchiveSettings(directory.toString(), 1, 1, hours, 0, false);
+    }
+
+    /** A cluster that writes history 2. */
+    private Cluster setBack() throws IOException {
+        Cluster abandoned = founded();
+        Cluster setBack = abandoned.copy();
+        abandoned.put(3).settle();
+        return setBack.put(1).settle();
+    }
+
+    private void passHours(int hours, Cluster running) {
+        for (int hour = 0; hour < hours; hour++) {
+            nowMillis += Duration.ofHours(1).toMillis();
+            running.put(1).settle();
+        }
+    }
+
+    @Test
     void whateverCopiesDo_eachHasItsNewestStateInSomeHistory() throws IOException {
         Random random = new Random(18);
         List<Cluster> clusters = new ArrayList<>(List.of(founded()));
@@ -226,8 +295,7 @@ class HistoriesTest {
             this.namespace = namespace;
             machine = new ReplicatedNamespace(namespace, Runnable::run, nanos -> {});
             machine.listen(tail.noting(namespace));
-            writer = new ArchiveWriter(
-                    archive(), ArchiveSettings.at(directory.toString()), namespace, tail, this, Runnable::run);
+            writer = new ArchiveWriter(archive(), settings, namespace, tail, this, Runnable::run);
         }
 
         /** As after a restart: it has the state, and remembers no entries. */
