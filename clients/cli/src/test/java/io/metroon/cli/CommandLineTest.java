@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.cli.console.ExitCode;
 import io.metroon.client.loopback.Fault;
+import io.metroon.client.loopback.LoopbackNode;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -178,17 +179,22 @@ class CommandLineTest {
 
     @Test
     void backup_appearsWhenComplete_andReplacesAFileOnlyWithForce() throws IOException {
-        metroon.cluster().node(1).backup(new byte[] {1, 2, 3});
+        byte[] first = LoopbackNode.wholeBackup((byte) 1);
+        byte[] second = LoopbackNode.wholeBackup((byte) 2);
+        metroon.cluster().node(1).backup(first);
         Path file = home.resolve("b");
         assertThat(metroon.run("backup", file.toString())).isZero();
-        assertThat(file).hasBinaryContent(new byte[] {1, 2, 3});
+        assertThat(file).hasBinaryContent(first);
         assertThat(metroon.run("backup", file.toString())).isEqualTo(ExitCode.REFUSED);
         assertThat(metroon.err()).contains("already exists");
-        metroon.cluster().node(1).backup(new byte[] {4});
+        metroon.cluster().node(1).backup(new byte[] {2});
+        assertThat(metroon.run("backup", "--force", file.toString())).isEqualTo(ExitCode.UNAVAILABLE);
+        assertThat(file).hasBinaryContent(first);
+        metroon.cluster().node(1).backup(second);
         assertThat(metroon.run("backup", "--force", file.toString())).isZero();
-        assertThat(file).hasBinaryContent(new byte[] {4});
+        assertThat(file).hasBinaryContent(second);
         assertThat(metroon.run("backup", "-")).isZero();
-        assertThat(metroon.outBytes()).containsExactly(4);
+        assertThat(metroon.outBytes()).isEqualTo(second);
         assertThat(metroon.run("backup", "--force", "--without-content", file.toString()))
                 .isZero();
         assertThat(metroon.out()).contains("Without content");

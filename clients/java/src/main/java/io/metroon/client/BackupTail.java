@@ -5,9 +5,11 @@ import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.zip.CRC32C;
 
 /** Passes a backup on and keeps its end, which says whether it is complete: see {@code docs/formats/backup.md}. Not thread-safe. */
 final class BackupTail extends OutputStream {
+    private static final int COMPLETE_MAGIC = 0x4d52_6365;
     private static final int INCOMPLETE_MAGIC = 0x4d52_6369;
     private static final int TRAILER_BYTES = 24;
     private static final int KEPT_BYTES = (1 << 20) + Integer.BYTES + TRAILER_BYTES;
@@ -37,12 +39,15 @@ final class BackupTail extends OutputStream {
         end += kept;
     }
 
-    /** To be called after the last byte. */
+    /** To be called after the last byte. Fails without a trailer: a proxy can take a node's crash for the end of the body. */
     Optional<BackupLosses> losses() {
         int reportEnd = end - TRAILER_BYTES - Integer.BYTES;
         ByteBuffer fields = ByteBuffer.wrap(tail);
-        if (reportEnd < 0 || fields.getInt(end - TRAILER_BYTES) != INCOMPLETE_MAGIC) {
+        int magic = end < TRAILER_BYTES ? 0 : fields.getInt(end - TRAILER_BYTES);
+        if (magic == COMPLETE_MAGIC && isSealed()) {
             return Optional.empty();
+        } else if (magic != INCOMPLETE_MAGIC || reportEnd < 0) {
+            throw new UnavailableException("the backup lacks its end, so its transfer broke off");
         }
         int length = fields.getInt(reportEnd);
         try {
@@ -51,5 +56,11 @@ final class BackupTail extends OutputStream {
         } catch (IOException | IndexOutOfBoundsException e) {
             throw new UnavailableException("the backup is incomplete, and its report is damaged: " + e.getMessage());
         }
+    }
+
+    private boolean isSealed() {
+        CRC32C crc = new CRC32C();
+        crc.update(tail, end - TRAILER_BYTES, TRAILER_BYTES - Integer.BYTES);
+        return ByteBuffer.wrap(tail).getInt(end - Integer.BYTES) == (int) crc.getValue();
     }
 }

@@ -439,7 +439,16 @@ final class ClientOperations {
     }
 
     Pending<Backup> backup(OutputStream out, boolean withContent) {
-        return prepared(withContent ? "/v1/backup" : "/v1/backup?content=false", out, Backup::new);
+        return backup(withContent ? "" : "?content=false", out, (backup, losses) -> backup);
+    }
+
+    /** Downloads a backup, and checks that its end has arrived. */
+    <T> Pending<T> backup(String query, OutputStream out, BiFunction<Backup, Optional<BackupLosses>, T> result) {
+        BackupTail tail = new BackupTail(out);
+        return prepared(
+                "/v1/backup" + query,
+                tail,
+                (revision, bytes) -> result.apply(new Backup(revision, bytes), tail.losses()));
     }
 
     /** Downloads a body that a node makes as it goes. The result comes from its revision and its length. */

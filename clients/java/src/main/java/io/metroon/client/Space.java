@@ -245,14 +245,10 @@ public final class Space {
      * @param keyId of the {@link Encryption} whose recipients get the backup, or {@link #ANY_KEY}. Refused if the cluster has another
      */
     public Salvaged backup(OutputStream out, boolean withContent, String keyId) {
-        BackupTail tail = new BackupTail(out);
-        String query = (withContent ? "incomplete=true" : "content=false") + "&keyId="
+        String query = (withContent ? "?incomplete=true" : "?content=false") + "&keyId="
                 + Octets.of(keyId).encoded();
         try {
-            Backup backup = operations
-                    .prepared("/v1/backup?" + query, tail, Backup::new)
-                    .await();
-            return new Salvaged(backup, withContent ? tail.losses() : Optional.empty());
+            return operations.backup(query, out, Salvaged::new).await();
         } catch (RefusedException e) {
             if (!e.is(ErrorCode.EINVAL)) {
                 throw e;
@@ -266,12 +262,8 @@ public final class Space {
 
     /** As {@link MetroonClient#backup(OutputStream)}, but leaves out lost chunks instead of failing, if the node can. */
     public Salvaged salvage(OutputStream out) {
-        BackupTail tail = new BackupTail(out);
         try {
-            Backup backup = operations
-                    .prepared("/v1/backup?incomplete=true", tail, Backup::new)
-                    .await();
-            return new Salvaged(backup, tail.losses());
+            return operations.backup("?incomplete=true", out, Salvaged::new).await();
         } catch (RefusedException e) {
             if (!e.is(ErrorCode.EINVAL)) {
                 throw e;

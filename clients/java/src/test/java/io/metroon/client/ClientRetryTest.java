@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.metroon.client.loopback.Fault;
 import io.metroon.client.loopback.LoopbackCluster;
+import io.metroon.client.loopback.LoopbackNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -193,13 +195,31 @@ class ClientRetryTest {
         }
     }
 
+    /** As behind a proxy that speaks HTTP/1.0 to a node, and takes its crash for the end of the body. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 10, 100, 123})
+    void aBackupWithoutItsEnd_fails(int length) {
+        cluster.node(1).backup(Arrays.copyOf(LoopbackNode.wholeBackup(new byte[100]), length));
+        OutputStream out = OutputStream.nullOutputStream();
+        try (MetroonClient client = client(cluster.endpoints()).build()) {
+            for (ThrowingCallable call : List.<ThrowingCallable>of(
+                    () -> client.blocking().backup(out),
+                    () -> client.blocking().backup(out, false),
+                    () -> client.blocking().space().salvage(out))) {
+                assertThatThrownBy(call)
+                        .isInstanceOf(UnavailableException.class)
+                        .hasMessageContaining("lacks its end");
+            }
+        }
+    }
+
     @Test
     void slowBackup_isRequestedOnce() {
-        cluster.node(1).backup(new byte[] {1, 2, 3});
+        cluster.node(1).backup(LoopbackNode.wholeBackup());
         cluster.node(1).backupTakes(Duration.ofMillis(600));
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         try (MetroonClient client = client(cluster.endpoints()).build()) {
-            assertThat(client.blocking().backup(out).octets()).isEqualTo(3);
+            assertThat(client.blocking().backup(out).octets()).isEqualTo(24);
         }
         assertThat(cluster.node(1).requests()).containsOnlyOnce("GET /v1/backup");
         assertThat(cluster.node(2).requests()).doesNotContain("GET /v1/backup");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.client.loopback.Fault;
 import io.metroon.client.loopback.LoopbackCluster;
+import io.metroon.client.loopback.LoopbackNode;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -338,11 +339,12 @@ class MetroonClientTest {
 
     @Test
     void backup_isWrittenCompletely() {
-        byte[] backup = new byte[300_000];
-        java.util.Arrays.fill(backup, (byte) 7);
+        byte[] start = new byte[300_000];
+        java.util.Arrays.fill(start, (byte) 7);
+        byte[] backup = LoopbackNode.wholeBackup(start);
         cluster.node(1).backup(backup);
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        assertThat(client.blocking().backup(out).octets()).isEqualTo(300_000);
+        assertThat(client.blocking().backup(out).octets()).isEqualTo(backup.length);
         assertThat(out.toByteArray()).isEqualTo(backup);
         client.blocking().backup(out, false);
         assertThat(cluster.node(1).requests()).contains("GET /v1/backup?content=false");

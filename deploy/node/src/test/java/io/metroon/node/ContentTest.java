@@ -2,6 +2,7 @@ package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.primitives.Bytes;
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.Hashes;
 import io.metroon.namespace.model.Chunk;
@@ -314,6 +315,20 @@ class ContentTest {
                     .isEqualTo(500);
             assertThat(chunks(leader)).hasSize(1);
         });
+    }
+
+    @Test
+    @Tag("full")
+    void aBackup_takesNoChunkWithTheWrongHash_butTheCopyOfAnotherNode() throws IOException {
+        byte[] bytes = bytes(100_000);
+        put(1, "/f", bytes);
+        awaitChunks(1, 1, 2, 3);
+        Chunk chunk = Chunk.named(chunks(1).get(0).getFileName().toString(), bytes.length);
+        Files.write(chunks(1).get(0), ChunkFormat.encode(chunk, new byte[bytes.length]));
+
+        byte[] backup = send(1, "GET", "/v1/backup", new byte[0]).body();
+
+        assertThat(Bytes.indexOf(backup, bytes)).isPositive();
     }
 
     /** The disk has also damaged an earlier entry of the log, so the node doesn't know the chunk until a peer is back. */

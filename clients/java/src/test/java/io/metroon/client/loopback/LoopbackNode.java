@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,6 +27,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.locks.LockSupport;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /** A node of the cluster: the JDK's HTTP server with a queue of faults. */
@@ -95,6 +97,15 @@ public final class LoopbackNode {
     /** The received requests: method, target, read mode and range. */
     public List<String> requests() {
         return requests;
+    }
+
+    /** These bytes with the trailer of a backup. */
+    public static byte[] wholeBackup(byte... start) {
+        ByteBuffer whole =
+                ByteBuffer.allocate(start.length + 24).put(start).put("MRce".getBytes(StandardCharsets.US_ASCII));
+        CRC32C crc = new CRC32C();
+        crc.update(whole.array(), start.length, 20);
+        return whole.putInt(start.length + 20, (int) crc.getValue()).array();
     }
 
     /** Sets the body of {@code /v1/backup}. */

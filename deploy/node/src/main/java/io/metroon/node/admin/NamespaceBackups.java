@@ -11,7 +11,6 @@ import io.metroon.node.status.EncryptionStatus;
 import io.metroon.replica.Replica;
 import io.metroon.replica.snapshot.BackupFile;
 import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
-import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.io.InputStream;
@@ -106,7 +105,6 @@ public final class NamespaceBackups implements BackupSource {
         @Override
         public CompletionStage<byte[]> next() {
             return vertx.executeBlocking(this::read, false)
-                    .compose(piece -> Future.fromCompletionStage(piece))
                     .onFailure(failure -> LOG.error(
                             "the backup of revision {} failed: {}",
                             revision(),
@@ -114,11 +112,11 @@ public final class NamespaceBackups implements BackupSource {
                     .toCompletionStage();
         }
 
-        private CompletionStage<byte[]> read() throws IOException {
+        private byte[] read() throws IOException {
             if (chunks == null) {
                 byte[] piece = bytes.readNBytes(PIECE_BYTES);
                 if (piece.length > 0) {
-                    return CompletableFuture.completedFuture(piece);
+                    return piece;
                 }
                 chunks = withContent ? carried() : ContentWriter.referring(content.store(), keptUntil());
             }

@@ -2,19 +2,14 @@ package io.metroon.node.backup;
 
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
-import io.metroon.content.Transfers;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.store.NamespaceState;
 import io.metroon.node.damage.LossReport;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Instant;
-import java.util.ArrayDeque;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.Iterator;
-import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,17 +19,17 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ContentWriter {
     private static final byte[] END = {};
+    private static final int PIECE_BYTES = 1 << 20;
 
     private final boolean carried;
     private final Instant keptUntil;
     private final Iterator<Chunk> held;
     private final ContentStore store;
-    private final Deque<byte[]> pieces = new ArrayDeque<>();
     private @Nullable Supplier<NamespaceState> names;
     private @Nullable LossReport losses;
 
-    /** Noted by the next call, since a thread of the store must not read the namespace. */
-    private @Nullable Chunk skipped;
+    /** Of the chunk whose record is being written. */
+    private ByteBuffer rest = ByteBuffer.wrap(END);
 
     private long chunks;
     private long bytes;
@@ -65,53 +60,42 @@ public final class ContentWriter {
     }
 
     /**
-     * The next bytes, at most 1 MiB; none at the end. Fails when a chunk can't be read and isn't skipped.
+     * The next bytes, at most 1 MiB; none at the end. Blocks.
      *
-     * @throws IOException when the list of chunks can't be read
+     * @throws IOException when the list of chunks can't be read, or a chunk that isn't skipped
      */
-    public CompletionStage<byte[]> next() throws IOException {
-        if (skipped != null) {
-            losses = losses == null
-                    ? new LossReport(Objects.requireNonNull(names).get())
-                    : losses;
-            losses.add(skipped);
-            skipped = null;
-        }
-        if (!pieces.isEmpty()) {
-            return CompletableFuture.completedFuture(pieces.remove());
+    public byte[] next() throws IOException {
+        if (rest.hasRemaining()) {
+            byte[] piece = new byte[Math.min(PIECE_BYTES, rest.remaining())];
+            rest.get(piece);
+            return piece;
         }
         if (!begun) {
             begun = true;
-            return CompletableFuture.completedFuture(ContentSection.head(carried, keptUntil));
+            return ContentSection.head(carried, keptUntil);
         }
         if (!held.hasNext()) {
-            return CompletableFuture.completedFuture(ended ? END : end());
+            return ended ? END : end();
         }
-        Chunk chunk = held.next();
-        return read(chunk, 0).exceptionallyCompose(failure -> skip(chunk, Transfers.failure(failure)));
+        return read(held.next());
     }
 
-    /** Reads the rest of a chunk, and returns the head of its record. */
-    private CompletionStage<byte[]> read(Chunk chunk, int offset) {
-        if (offset == chunk.length()) {
-            chunks++;
-            bytes += chunk.length();
-            return CompletableFuture.completedFuture(ContentSection.recordHead(chunk));
+    /** Returns the head of the chunk's record, or a gap. A single record with the wrong hash would make the whole backup unreadable. */
+    private byte[] read(Chunk chunk) throws IOException {
+        rest = ByteBuffer.wrap(END);
+        try {
+            rest = ByteBuffer.wrap(store.readWhole(chunk));
+        } catch (ContentStoreException e) {
+            if (names == null || !e.isLoss()) {
+                throw e;
+            }
+            losses = losses == null ? new LossReport(names.get()) : losses;
+            losses.add(chunk);
+            return ContentSection.gap(chunk);
         }
-        return store.read(chunk, offset, Math.min(ContentStore.READ_BYTES_MAX, chunk.length() - offset))
-                .thenCompose(piece -> {
-                    pieces.add(piece);
-                    return read(chunk, offset + piece.length);
-                });
-    }
-
-    private CompletionStage<byte[]> skip(Chunk chunk, ContentStoreException failure) {
-        pieces.clear();
-        if (names == null || !failure.isLoss()) {
-            return CompletableFuture.failedFuture(failure);
-        }
-        skipped = chunk;
-        return CompletableFuture.completedFuture(ContentSection.gap(chunk));
+        chunks++;
+        bytes += chunk.length();
+        return ContentSection.recordHead(chunk);
     }
 
     private byte[] end() {
