@@ -274,6 +274,7 @@ class S3VersionsTest {
         chmod("/web/closed", "0700");
         String unreadable = put("g", "secret", "x-amz-acl", "private");
         List.of("g", "closed/f").forEach(this::delete);
+        assertThat(bob.ask("DELETE /web/f?tagging").outcome()).isEqualTo(DENIED);
         String marker = id(bob.ask("DELETE /web/f"));
         assertThat(List.of(
                         bob.ask("DELETE " + open),

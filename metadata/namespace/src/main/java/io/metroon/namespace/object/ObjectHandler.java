@@ -51,6 +51,7 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
                     command.change().path(),
                     caller.caller() == null || caller.user().equals(publisher));
         }
+        history.showsNull(command.change() instanceof ObjectChange.OfKey change && versioned(change.key()) != null);
         return handle(command.change());
     }
 
@@ -122,6 +123,10 @@ public record ObjectHandler(Tree tree, LockRules locks, DeleteHandler deletes, P
         Inode file = key == null ? null : key.namedFile();
         if (key != null && file == null) {
             return new ObjectSettings(tree, locks).labelOld(key, label, history.store());
+        }
+        if (key != null && file != null && label.labels().containsKey(ObjectInfo.TAGS)) {
+            // A tag can make a lifecycle rule remove the version.
+            key.requireManageable(key.describe(file).info(), file);
         }
         new ObjectSettings(tree, locks).handle(label);
         return key == null || file == null ? new Reply.Done() : key.reply(key.describe(file));

@@ -36,6 +36,7 @@ public final class PathHistory {
     private final Map<VersionKey.OldFrom, Marker> markers = new LinkedHashMap<>();
 
     private boolean reviving;
+    private boolean showsNull;
 
     private record Marker(Position position, String key, VersionInfo info, Inode deleted) {}
 
@@ -57,6 +58,11 @@ public final class PathHistory {
 
     public VersionStore store() {
         return store;
+    }
+
+    /** Tells before each command of S3 whether its bucket shows versions. It doesn't show those of a directory within it. */
+    public void showsNull(boolean shows) {
+        showsNull = shows;
     }
 
     private boolean isSuspended(Position position) {
@@ -103,9 +109,9 @@ public final class PathHistory {
         store.saveHead(top, place, new Head(info, continuable ? tree.rows().revision() : 0, byAppend, 0, 0));
     }
 
-    /** In S3 a new version {@code null} replaces the old one. Users of other protocols wouldn't expect that. */
+    /** In S3 a new version {@code null} replaces the old one. Users who don't see these versions as S3's wouldn't expect that. */
     private void yieldNull(long top, String key) {
-        if (isByS3()) {
+        if (isByS3() && showsNull) {
             store.removeNull(top, key);
         } else {
             store.renameNull(top, key);

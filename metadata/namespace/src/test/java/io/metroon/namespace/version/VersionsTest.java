@@ -803,6 +803,20 @@ class VersionsTest {
     }
 
     @Test
+    void aDeleteByS3_inASuspendedDirectoryWithinItsBucket_leavesTheOriginal() {
+        tester.must(
+                directory("/b"),
+                directory("/b/w"),
+                content("/b/w/f", "a"),
+                History.on("/b/w"),
+                content("/b/w/f", "b"),
+                History.turn("/b/w", VersionSettings.State.SUSPENDED),
+                new Command.OnObjects(
+                        new ObjectChange.Delete(new ObjectKey(path("/b/w/f"), 1, false), ObjectMatch.NONE)));
+        assertThat(root.contents("/b/w/f")).containsExactly("-", "b", "a");
+    }
+
+    @Test
     void locksOfBothModes_eachKeepTheirOwnTime() {
         tester.must(
                 History.lock("/v", VersionLock.Mode.GOVERNANCE, 9 * History.DAY),
