@@ -3,6 +3,7 @@ package io.metroon.localcluster;
 import static io.metroon.localcluster.OperatedCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.content.ObjectStore;
 import io.metroon.content.s3.FaultyLink;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Map;
@@ -98,8 +100,12 @@ class BucketTasksTest {
     }
 
     private String writeOne(String directory) {
+        return writeOne(1, directory);
+    }
+
+    private String writeOne(int node, String directory) {
         Set<String> before = files.hashes();
-        files.write(1, () -> 1, directory);
+        files.write(1, () -> node, directory);
         return files.hashes().stream()
                 .filter(hash -> !before.contains(hash))
                 .findFirst()
@@ -284,6 +290,96 @@ class BucketTasksTest {
             copy(s3, other, files.hashes());
             soon().until(() -> cluster.alarms(1), alarms -> !alarms.contains("lacks 1 chunks"));
         }
+    }
+
+    @Test
+    void aMemberWhoseSettingsNameAnotherStore_hasAnAlarm_butNotForAnotherNameOfTheSame() throws Exception {
+        startInBucket(3);
+        try (BucketServer former = cluster.startOtherBucket()) {
+            copy(s3, former, Set.of());
+
+            cluster.restart(2, settings("s3", s3.settings()));
+            cluster.restart(3, settings("s3", former.settings()));
+
+            soon().until(() -> cluster.alarms(3), alarms -> alarms.contains("another store"));
+            soon().until(() -> link.requests.stream().anyMatch(line -> line.matches(".*/comparison-2\\b.*")));
+            soon().during(Duration.ofSeconds(1)).until(() -> !cluster.alarms(2).contains("another store"));
+        }
+    }
+
+    @Test
+    void anEndpointOfAMajority_isTakenUp_alsoIfTheLeaderHasNoSettings() throws Exception {
+        startInBucket(3);
+        Map<String, String> direct = s3.settings();
+        cluster.restart(1, settings("s3", direct));
+        cluster.awaitReady(1);
+        cluster.lead(3);
+        cluster.restart(2, settings("s3", direct));
+        cluster.awaitReady(2);
+
+        soon().until(() -> {
+            String hash = writeOne(3, "");
+            return link.requests.stream().noneMatch(line -> line.contains(hash));
+        });
+    }
+
+    @Test
+    void theEncryption_doesNotEnd_whilePlainChunksAreOnlyAtTheFormerEndpoint() throws Exception {
+        startInBucket(1);
+        String deleted = writeAndDeleteOne();
+        link.error = head -> head.contains(deleted) ? "403 AccessDenied" : "";
+        try (BucketServer other = cluster.startOtherBucket()) {
+            copy(s3, other, Set.of());
+            tryMoveTo(other.location());
+            soon().untilAsserted(() -> assertThat(cluster.alarms(1)).contains("1 of backups"));
+
+            cluster.encryptFor(
+                    new X25519KeyPairGenerator().generateKeyPair().getPublic().toString());
+            cluster.restart(1, PLAIN);
+
+            soon().untilAsserted(() ->
+                    assertThat(cluster.alarms(1)).containsPattern("may still have plain chunks[^\"]*former endpoint"));
+            link.requests.clear();
+            link.error = head -> "";
+            awaitMoved();
+            assertThat(link.requests).anyMatch(line -> line.contains(deleted));
+        }
+    }
+
+    @Test
+    void aMemberThatRunsWithoutTheLog_holdsUpNoMove() throws Exception {
+        start(3, false);
+        String hash = writeOne("");
+        soon().until(() ->
+                cluster.nodes().stream().allMatch(node -> cluster.chunks(node).contains(hash)));
+        link.error = head -> head.contains(hash) ? "403 AccessDenied" : "";
+        moveTo(behind(link, s3));
+        cluster.nodes().forEach(cluster::stop);
+        link.error = head -> "";
+
+        cluster.startDeaf(1);
+        cluster.start(2);
+        cluster.start(3);
+
+        soon().until(() -> cluster.chunks(2).isEmpty() && cluster.chunks(3).isEmpty());
+        assertThat(cluster.chunks(1)).containsExactly(hash);
+    }
+
+    @Test
+    void anObjectThatCannotBeRead_keepsOnlyItsChunkFromMoving() throws Exception {
+        start(1, false);
+        files.write(30, () -> 1, "");
+        String refused = files.hashes().stream().sorted().findFirst().orElseThrow();
+        link.error = head -> head.startsWith("GET") && head.contains(refused) ? "403 AccessDenied" : "";
+
+        moveTo(behind(link, s3));
+
+        soon().untilAsserted(() -> {
+            assertThat(cluster.chunks(1)).containsExactly(refused);
+            assertThat(cluster.alarms(1)).contains(refused).doesNotContain("large content can't", "damaged");
+        });
+        link.error = head -> "";
+        awaitMoved();
     }
 
     @Test

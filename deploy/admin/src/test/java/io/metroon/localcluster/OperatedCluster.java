@@ -9,6 +9,7 @@ import io.metroon.node.bootstrap.MembersClient;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.ContentSettings;
+import io.metroon.node.config.EncryptionSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.testing.FaultyDisk;
 import io.metroon.testing.Ports;
@@ -51,9 +52,10 @@ final class OperatedCluster implements AutoCloseable {
     private final NavigableMap<Integer, Machine> machines = new ConcurrentSkipListMap<>();
     private final boolean hasDisks;
     private int highest;
+    private List<String> recipients = List.of();
 
     private static final class Machine {
-        final NodeConfig.Addresses own;
+        volatile NodeConfig.Addresses own;
         final NodeConfig.Addresses seen;
         final Relay relay;
         volatile String deployment = "";
@@ -172,14 +174,30 @@ final class OperatedCluster implements AutoCloseable {
         List<NodeConfig.Addresses> members = machines.values().stream()
                 .map(machine -> machine.own.node() == node ? machine.own : machine.seen)
                 .toList();
-        machine(node).deployment = vertx.deployVerticle(new MetroonNode(new NodeConfig(
-                        node,
-                        directory(node),
-                        members,
-                        headroomMib,
-                        null,
-                        hasDisks ? content.withDirectories(disks(node)) : content)))
+        NodeConfig config = new NodeConfig(
+                node,
+                directory(node),
+                members,
+                headroomMib,
+                null,
+                hasDisks ? content.withDirectories(disks(node)) : content);
+        machine(node).deployment = vertx.deployVerticle(new MetroonNode(
+                        recipients.isEmpty() ? config : config.withEncryption(new EncryptionSettings(recipients))))
                 .await();
+    }
+
+    /** For the nodes that start from now on. */
+    void encryptFor(String recipient) {
+        recipients = List.of(recipient);
+    }
+
+    /** Starts a node whose gateway answers, but which gets no message of the consensus. */
+    void startDeaf(int node) {
+        Machine machine = machine(node);
+        NodeConfig.Addresses own = machine.own;
+        machine.own = new NodeConfig.Addresses(node, own.http(), Address.loopback(Ports.freeBlock(1)));
+        start(node);
+        machine.own = own;
     }
 
     void stop(int node) {

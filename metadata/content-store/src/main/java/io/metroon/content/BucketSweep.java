@@ -5,6 +5,8 @@ import io.metroon.namespace.model.Chunk;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
@@ -14,6 +16,8 @@ import java.util.stream.IntStream;
  * the leader compares one of 256 parts with the namespace, which finds lost objects and those of uploads that died with their node. The
  * wall clock chooses the part, so restarts and elections don't set the comparison back.
  * A node that has missed chunks compares a few of their parts as often, in turn, whether or not it leads. One thread runs the rounds.
+ *
+ * <p>Encryption gives each chunk another name, and so another part. What was missed before counts until all parts have been compared again.
  */
 public final class BucketSweep {
     private static final int SWEEPS_PER_CHECK = 10;
@@ -26,9 +30,19 @@ public final class BucketSweep {
     private final long sweepMillis;
     private final long partMillis;
     private final PartCounts missing = new PartCounts("lost objects");
+    private final PartCounts missingEncrypted = new PartCounts("lost encrypted objects");
+    private final Set<Integer> comparedEncrypted = ConcurrentHashMap.newKeySet();
+    private volatile KeySource keys = KeySource.NONE;
     private long checkedMillis;
     private long comparedSlot;
     private int lastRepeated;
+
+    private enum Names {
+        PLAIN,
+        /** Chunks are rightly absent under either name, so a comparison misses none. */
+        MIXED,
+        ENCRYPTED
+    }
 
     public BucketSweep(long sweepMillis, long nowMillis) {
         this.sweepMillis = sweepMillis;
@@ -44,6 +58,18 @@ public final class BucketSweep {
      */
     public void keepIn(Path counts, Consumer<String> warnings) {
         missing.keepIn(counts, warnings);
+    }
+
+    /** Tells it of the bucket's keys. The rest is as in {@link #keepIn}, for the counts since the encryption. */
+    public void encryptWith(KeySource source, Path counts, Consumer<String> warnings) {
+        keys = source;
+        missingEncrypted.keepIn(counts, warnings);
+    }
+
+    private Names names() {
+        return keys.keys()
+                .map(ring -> ring.plainChunks() ? Names.MIXED : Names.ENCRYPTED)
+                .orElse(Names.PLAIN);
     }
 
     /** Does what is due. Chunks are rightly absent while they are {@code moving}. */
@@ -68,7 +94,7 @@ public final class BucketSweep {
         Sweep found = due < 0 ? Sweep.NONE : compare(bucket, due, holdings);
         int[] repeats = IntStream.rangeClosed(lastRepeated + 1, lastRepeated + PARTS)
                 .map(part -> part % PARTS)
-                .filter(part -> part != due && missing.get(part) > 0)
+                .filter(part -> part != due && needsRepeat(part))
                 .limit(REPEATS_MAX)
                 .toArray();
         for (int part : repeats) {
@@ -78,16 +104,35 @@ public final class BucketSweep {
         return found;
     }
 
+    private boolean needsRepeat(int part) {
+        return switch (names()) {
+            case PLAIN -> missing.get(part) > 0;
+            case MIXED -> false;
+            case ENCRYPTED ->
+                missingEncrypted.get(part) > 0 || (!comparedEncrypted.contains(part) && missing.sum() > 0);
+        };
+    }
+
     /** Lists a part, on any node. Thread-safe. */
     public Sweep compare(SharedStore bucket, int part, ContentStore.Holdings holdings) throws IOException {
+        Names names = names();
         Sweep found = bucket.sweep(part, asLeader(holdings));
-        count(part, found);
+        if (names == names() && names != Names.MIXED) {
+            count(names, part, found);
+        }
         return found;
     }
 
-    private synchronized void count(int part, Sweep found) {
+    private synchronized void count(Names names, int part, Sweep found) {
+        PartCounts counts = names == Names.PLAIN ? missing : missingEncrypted;
         // A chunk whose lookup has failed may still be missing.
-        missing.set(part, Math.max(found.missing(), Math.min(missing.get(part), found.lacking())));
+        counts.set(part, Math.max(found.missing(), Math.min(counts.get(part), found.lacking())));
+        if (names == Names.ENCRYPTED
+                && found.lacking() <= found.missing()
+                && comparedEncrypted.add(part)
+                && comparedEncrypted.size() == PARTS) {
+            IntStream.range(0, PARTS).forEach(plain -> missing.set(plain, 0));
+        }
     }
 
     /** Holdings with which a store sweeps on any node. Garbage stays garbage, so any node may delete it. */
@@ -119,6 +164,6 @@ public final class BucketSweep {
 
     /** The chunks that the last comparison of each part has missed. */
     public long missing() {
-        return missing.sum();
+        return Math.max(missing.sum(), missingEncrypted.sum());
     }
 }

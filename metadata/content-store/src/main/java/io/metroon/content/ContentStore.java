@@ -197,14 +197,21 @@ public interface ContentStore extends AutoCloseable {
      * @param sound undamaged
      * @param repaired damaged, and repaired
      * @param damaged still damaged, because there is no sound copy
+     * @param unread that the store refused to deliver, and that may be damaged
      */
-    record Scrub(long sound, long repaired, long damaged) {
+    record Scrub(long sound, long repaired, long damaged, long unread) {
         /** No chunks. */
         public static final Scrub NONE = new Scrub(0, 0, 0);
 
+        /** Of chunks that were all read. */
+        public Scrub(long sound, long repaired, long damaged) {
+            this(sound, repaired, damaged, 0);
+        }
+
         /** The sum of both. */
         public Scrub plus(Scrub other) {
-            return new Scrub(sound + other.sound, repaired + other.repaired, damaged + other.damaged);
+            return new Scrub(
+                    sound + other.sound, repaired + other.repaired, damaged + other.damaged, unread + other.unread);
         }
     }
 }

@@ -87,6 +87,11 @@ public record NodeDirectory(Path root) {
         return root.resolve("missing-in-bucket");
     }
 
+    /** The same since the bucket is encrypted, which puts each chunk into another part. */
+    public Path missingInEncryptedBucket() {
+        return root.resolve("missing-in-encrypted-bucket");
+    }
+
     /** How far the scrub of chunks has come. */
     public Path scrubPosition() {
         return root.resolve("scrub-position");

@@ -11,11 +11,11 @@ import io.metroon.namespace.model.ContentChange;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Keyring;
 import io.metroon.namespace.model.RefusedException;
+import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.content.BucketPeers.Step;
 import io.metroon.node.encryption.KeyFiles;
 import io.metroon.node.status.SpaceStatus;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -53,6 +54,7 @@ final class BucketControl implements SpaceAdmin {
     private final LockedContent locked;
     private final S3SecretCheck secrets;
     private final BucketSweep sweep;
+    private final OwnEndpoint ownEndpoint;
     private final ExecutorService commands = new ThreadPoolExecutor(
             1,
             1,
@@ -79,7 +81,7 @@ final class BucketControl implements SpaceAdmin {
             LockedContent locked,
             S3SecretCheck secrets,
             long sweepMillis,
-            Path missingCounts,
+            NodeDirectory home,
             Supplier<CompletionStage<SpaceStatus>> counted) {
         this.replica = replica;
         this.chunks = chunks;
@@ -93,7 +95,10 @@ final class BucketControl implements SpaceAdmin {
         this.counted = counted;
         sweepNanos = TimeUnit.MILLISECONDS.toNanos(sweepMillis);
         sweep = new BucketSweep(sweepMillis, System.currentTimeMillis());
-        sweep.keepIn(missingCounts, LoggerFactory.getLogger(BucketControl.class)::warn);
+        Consumer<String> warnings = LoggerFactory.getLogger(BucketControl.class)::warn;
+        sweep.keepIn(home.missingInBucket(), warnings);
+        sweep.encryptWith(chunks.keys(), home.missingInEncryptedBucket(), warnings);
+        ownEndpoint = new OwnEndpoint(replica.node(), sweepMillis);
     }
 
     /** Moves chunks, and sends the requests that are due. For one thread. Blocks. */
@@ -169,13 +174,14 @@ final class BucketControl implements SpaceAdmin {
         chunks.follow();
     }
 
-    /** Later members and restores reach the bucket by the URL in the log. */
+    /** Later members and restores reach the bucket by the URL in the log. On any node, since the leader may have no settings. */
     private void adoptParameters(String location) throws IOException {
-        if (!replica.leads()) {
-            parametersAlarm = "";
-        } else if (log.has(Feature.AGREED_RETENTION) && System.nanoTime() - nextUpdateNanos >= 0) {
+        if (log.has(Feature.AGREED_RETENTION) && System.nanoTime() - nextUpdateNanos >= 0) {
             nextUpdateNanos = System.nanoTime() + sweepNanos;
-            if (peers.agreeOn(location)) {
+            if (!peers.agreeOn(location)) {
+                parametersAlarm = "";
+                ownEndpoint.compare(chunks.placement());
+            } else {
                 try {
                     requireUsableByAll(location);
                 } catch (IOException e) {
@@ -212,6 +218,7 @@ final class BucketControl implements SpaceAdmin {
                     throw new IOException(PINNED);
                 }
             }
+            case END_COPY -> former.requireEnded();
             case FOLLOW -> {
                 if (!replica.catchUp()) {
                     throw new ContentStoreException(
@@ -331,9 +338,12 @@ final class BucketControl implements SpaceAdmin {
         });
     }
 
-    /** Unknown while chunks may be only at a former endpoint, so that a command at another node doesn't report the end. */
+    /**
+     * Unknown while chunks may be only at a former endpoint, so that a command at another node doesn't report the end. A node that has not
+     * caught up moves nothing, so the others must not wait for it.
+     */
     BucketPeers.Left left() {
-        return former.isOpen() ? new BucketPeers.Left(-1, 0, true) : mover.left();
+        return former.isOpen() || !replica.hasCaughtUp() ? new BucketPeers.Left(-1, 0, true) : mover.left();
     }
 
     @Override
@@ -448,6 +458,7 @@ final class BucketControl implements SpaceAdmin {
         Placement now = chunks.placement();
         return Stream.of(
                         List.of(now.isOnDisks() ? alarm : now.disagreement(), parametersAlarm),
+                        ownEndpoint.alarms(now),
                         former.alarms(),
                         mover.alarms())
                 .flatMap(List::stream)

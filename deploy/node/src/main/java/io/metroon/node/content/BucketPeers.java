@@ -48,6 +48,8 @@ final class BucketPeers {
         TRY,
         /** Succeeds unless its settings keep it at the endpoint of this location. An earlier release doesn't know it. */
         LEAVE_ENDPOINT,
+        /** Succeeds unless its copy from a former endpoint is open. An earlier release doesn't know it. */
+        END_COPY,
         /** Uses the bucket that the log names. */
         FOLLOW,
         /** Ends the protection of chunks after a restore. */

@@ -46,8 +46,9 @@ public final class ContentCounts {
         synchronized (this) {
             repaired += found.repaired();
         }
+        long unrefuted = whole ? Math.min(damaged.get(part), found.damaged() + found.unread()) : damaged.get(part);
         // Without the lock, which event loops take.
-        damaged.set(part, whole ? found.damaged() : Math.max(damaged.get(part), found.damaged()));
+        damaged.set(part, Math.max(unrefuted, found.damaged()));
     }
 
     /** Forgets the damage, also in its former file, and goes on with the counts of this one. For the scrub's thread, and blocks. */

@@ -86,9 +86,16 @@ final class FormerEndpoint {
         readFile();
         if (!location.isEmpty()) {
             follow();
-            if (isOpen() && Placement.changesEndpoint(chunks.placement().logged(), next)) {
-                throw new IOException("the copy from the former endpoint has not ended");
+            if (Placement.changesEndpoint(chunks.placement().logged(), next)) {
+                requireEnded();
             }
+        }
+    }
+
+    void requireEnded() throws ContentStoreException {
+        if (isOpen()) {
+            throw new ContentStoreException(
+                    ContentStoreException.Kind.UNAVAILABLE, "the copy from the former endpoint has not ended");
         }
     }
 

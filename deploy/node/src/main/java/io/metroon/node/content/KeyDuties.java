@@ -26,6 +26,7 @@ final class KeyDuties {
     private final OwnReplica replica;
     private final NodeChunks chunks;
     private final BucketPeers peers;
+    private final FormerEndpoint former;
     private final NodeHoldings holdings;
     private final AtomicLong encryptedBytes = new AtomicLong();
     private volatile String settingsAlarm = "";
@@ -36,7 +37,14 @@ final class KeyDuties {
 
     private record Publisher(SharedStore bucket, boolean shared, PublishedKeys keys) {}
 
-    KeyDuties(NodeKeys keys, OwnReplica replica, NodeChunks chunks, BucketPeers peers, NodeHoldings holdings) {
+    KeyDuties(
+            NodeKeys keys,
+            OwnReplica replica,
+            NodeChunks chunks,
+            BucketPeers peers,
+            FormerEndpoint former,
+            NodeHoldings holdings) {
+        this.former = former;
         this.keys = keys;
         this.replica = replica;
         this.chunks = chunks;
@@ -118,6 +126,7 @@ final class KeyDuties {
     private void encryptAndEnd() throws ContentStoreException {
         try {
             peers.require(BucketPeers.Step.FOLLOW, "");
+            requireNoCopy();
         } catch (ContentStoreException silent) {
             if (!searched) {
                 search();
@@ -125,7 +134,14 @@ final class KeyDuties {
             throw silent;
         }
         search();
+        requireNoCopy();
         keys.endPlainChunks();
+    }
+
+    /** A former endpoint may have plain chunks, and after the end nobody asks for their names. */
+    private void requireNoCopy() throws ContentStoreException {
+        former.requireEnded();
+        peers.require(BucketPeers.Step.END_COPY, "");
     }
 
     private void search() throws ContentStoreException {

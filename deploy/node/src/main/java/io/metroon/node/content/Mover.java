@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.SortedMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -26,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * progress, so a restart loses none. One thread runs the rounds.
  */
 final class Mover {
+    /** In one round. Each costs requests. */
+    private static final int REFUSALS_MAX = 200;
+
     private final int node;
     private final NodeChunks chunks;
     private final BucketPeers peers;
@@ -140,6 +145,7 @@ final class Mover {
         AtomicLong unsound = new AtomicLong();
         AtomicLong undeleted = new AtomicLong();
         AtomicReference<String> lastError = new AtomicReference<>();
+        Queue<ContentStoreException> refusals = new ConcurrentLinkedQueue<>();
         boolean stuck = true;
         try (Transfers moves = Transfers.ofChunks()) {
             SharedStore bucket = chunks.requireBucket();
@@ -147,8 +153,17 @@ final class Mover {
             for (int firstByte = 0; firstByte < 256; firstByte++) {
                 for (Chunk chunk : chunks.disks().list(firstByte)) {
                     moves.start(() -> {
-                        if (!secure(holdings.withRecordedLength(chunk), bucket)) {
-                            unsound.incrementAndGet();
+                        try {
+                            if (!secure(holdings.withRecordedLength(chunk), bucket)) {
+                                unsound.incrementAndGet();
+                                return;
+                            }
+                        } catch (ContentStoreException e) {
+                            // One object that the store refuses must not keep the chunks behind it on the disk.
+                            refusals.add(e);
+                            if (bucket.isFailing() || refusals.size() >= REFUSALS_MAX) {
+                                throw e;
+                            }
                             return;
                         }
                         delete(chunk).ifPresent(error -> {
@@ -163,6 +178,9 @@ final class Mover {
             undeletedAlarm = undeleted.get() == 0
                     ? ""
                     : undeleted + " chunks on this node can't be deleted, so the move stays open: " + lastError;
+            if (!refusals.isEmpty()) {
+                throw refusals.element();
+            }
             stuck = damaged > 0 || undeleted.get() > 0;
         } finally {
             nextNanos = System.nanoTime() + (stuck ? pauseNanos : 0);

@@ -155,10 +155,10 @@ public final class NodeContent {
                 locked,
                 secrets,
                 sweepMillis,
-                directory.missingInBucket(),
+                directory,
                 () -> CompletableFuture.supplyAsync(this::settledSpace, blocking));
 
-        encryption = new KeyDuties(store.keys(), replica, store, peers, holdings);
+        encryption = new KeyDuties(store.keys(), replica, store, peers, former, holdings);
         sign = new SignOfLife(replica, store, sweepMillis);
         count = new SpaceCount(namespace);
         packer = new Packer(namespace, forGateway(), store, log, this::mayPack);

@@ -105,6 +105,19 @@ class ScrubberTest {
     }
 
     @Test
+    void damage_stillCounts_whileTheStoreRefusesAChunkOfItsPart() throws IOException {
+        Scrubber scrubber = scrubber(MINUTE);
+        foundInPart.put(3, new Scrub(0, 0, 2));
+        scrubber.round();
+
+        foundInPart.put(3, new Scrub(1, 0, 0, 1));
+        foundInPart.put(4, new Scrub(0, 0, 0, 1));
+        scrubber.round();
+
+        assertThat(counts.damaged()).isOne();
+    }
+
+    @Test
     void damage_countsUntilItsPartIsReadAgain() throws IOException {
         Scrubber scrubber = scrubber(MINUTE);
         foundInPart.put(3, new Scrub(0, 0, 1));

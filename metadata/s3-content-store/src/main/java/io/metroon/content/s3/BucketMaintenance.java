@@ -176,7 +176,7 @@ final class BucketMaintenance {
             return new Scrub(1, 0, 0);
         } catch (ContentStoreException e) {
             if (unreadable.note(chunk, e)) {
-                return Scrub.NONE;
+                return new Scrub(0, 0, 0, 1);
             } else if (!e.isLoss()) {
                 throw e;
             }

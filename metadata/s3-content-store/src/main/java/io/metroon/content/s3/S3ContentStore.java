@@ -255,7 +255,10 @@ final class S3ContentStore implements SharedStore {
 
     @Override
     public boolean isSound(Chunk chunk, byte @Nullable [] bytes) throws ContentStoreException {
-        return Transfers.await(asOwner(chunk, () -> chunks.isSound(chunk, bytes)));
+        return Transfers.await(asOwner(
+                chunk,
+                failure -> unreadable.note(chunk, failure) ? failure : raise(changeAlarm, NO_WRITES, failure),
+                () -> chunks.isSound(chunk, bytes)));
     }
 
     @Override
@@ -345,7 +348,7 @@ final class S3ContentStore implements SharedStore {
     @Override
     @SuppressWarnings("NullAway") // Void has no other value
     public CompletionStage<Void> put(Chunk chunk, byte[] bytes) {
-        return asOwner(chunk, () -> {
+        return asOwner(chunk, failure -> raise(changeAlarm, NO_WRITES, failure), () -> {
             chunks.put(chunk, bytes);
             return null;
         });
@@ -363,8 +366,9 @@ final class S3ContentStore implements SharedStore {
     }
 
     /** For requests after which the cluster relies on an object. Another owner would delete it. */
-    private <T> CompletionStage<T> asOwner(Chunk chunk, Bucket.Request<T> request) {
-        return on(uploads, chunk, failure -> raise(changeAlarm, NO_WRITES, failure), () -> {
+    private <T> CompletionStage<T> asOwner(
+            Chunk chunk, UnaryOperator<ContentStoreException> failed, Bucket.Request<T> request) {
+        return on(uploads, chunk, failed, () -> {
             requireOwner();
             return request.send();
         });

@@ -3,6 +3,7 @@ package io.metroon.content.s3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.metroon.content.BucketSweep;
 import io.metroon.content.ChunkFormat;
 import io.metroon.content.ContentStore;
 import io.metroon.content.ContentStoreException;
@@ -26,11 +27,13 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -98,6 +101,33 @@ class EncryptedBucketTest implements KeySource {
 
     private ContentStore.Sweep sweepAround(Chunk chunk) throws IOException {
         return store.sweep(HexFormat.fromHexDigits(new HiddenNames(ring).of(chunk), 0, 2), holdings);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostChunk_countsThroughTheEncryption_untilItIsBack(boolean comesBack, @TempDir Path counts)
+            throws IOException {
+        long hour = 3_600_000;
+        Chunk lost = put(10);
+        s3.delete(PREFIX + LackingChunks.name(lost));
+        BucketSweep sweep = new BucketSweep(60_000, 0);
+        sweep.encryptWith(this, counts.resolve("encrypted"), Assertions::fail);
+        sweep.compare(store, lost.hash()[0] & 0xFF, holdings);
+        holdings.lead(false);
+
+        known = Optional.of(ring.withPlainChunks(true));
+        sweep.round(store, holdings, false, hour);
+        sweep.compare(store, lost.hash()[0] & 0xFF, holdings);
+        known = Optional.of(ring);
+        if (comesBack) {
+            put(Objects.requireNonNull(model.get(lost)), 1);
+        }
+        for (int hours = 2; hours <= 65; hours++) {
+            assertThat(sweep.missing()).as("before hour %d", hours).isOne();
+            sweep.round(store, holdings, false, hours * hour);
+        }
+
+        assertThat(sweep.missing()).isEqualTo(comesBack ? 0 : 1);
     }
 
     private List<Chunk> lacking() throws IOException {

@@ -407,7 +407,7 @@ class FarBucketTest {
         int part = refused.hash()[0] & 0xFF;
         link.error = head -> head.contains(refused.name()) ? refusal : "";
 
-        assertThat(store.scrub(part, holdings, bytes -> {})).isEqualTo(new ContentStore.Scrub(1, 0, 0));
+        assertThat(store.scrub(part, holdings, bytes -> {})).isEqualTo(new ContentStore.Scrub(1, 0, 0, 1));
         assertThat(store.alarms()).singleElement().asString().contains("1 chunks can't be read", refused.name());
         assertThatThrownBy(() -> store.readWhole(refused))
                 .isInstanceOfSatisfying(
