@@ -57,8 +57,11 @@ public final class ContentDigest {
         }
         for (String field : headers.getAll("OC-Checksum")) {
             Matcher checksum = OWNCLOUD.matcher(field);
-            if (checksum.matches() && checksum.group(2).length() % 2 == 0) {
-                digest.add("OC-Checksum", checksum.group(1), HexFormat.of().parseHex(checksum.group(2)));
+            if (checksum.matches()) {
+                // ownCloud's client leaves out the leading zeros of Adler-32.
+                String hex = checksum.group(2);
+                int zeros = Math.max(hex.length() % 2, 2 * Integer.BYTES - hex.length());
+                digest.add("OC-Checksum", checksum.group(1), HexFormat.of().parseHex("0".repeat(zeros) + hex));
             }
         }
         return digest;

@@ -7,6 +7,7 @@ import io.metroon.gateway.http.Preconditions;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Refusal;
+import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
@@ -40,6 +41,15 @@ final class Requests {
                 .map(answer -> answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EINVAL
                         ? new RevisionedReply(answer.revision(), refused.reply(), answer.replayed())
                         : answer);
+    }
+
+    /** Refuses the stored answer of another request. The fingerprint of a key lacks the Destination, whose host may differ in a retry. */
+    static void requireDestination(Reply.Stated result, FilePath to, RevisionedReply answer) {
+        if (answer.replayed() && !result.stat().path().equals(to)) {
+            Refusal reused =
+                    new Refusal(ErrorCode.EKEYREUSED, "the idempotency key was used with another Destination", null);
+            throw HttpErrors.refused(reused, answer.revision(), List.of());
+        }
     }
 
     /** The Overwrite header (RFC 4918, 10.6). */

@@ -95,12 +95,7 @@ final class TreeCopy {
             throw HttpErrors.refusedAs(Status.CONFLICT, taken, answer.revision());
         }
         Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(copy, from);
-        // The fingerprint of a key has no headers.
-        if (!stated.stat().path().equals(to)) {
-            Refusal reused =
-                    new Refusal(ErrorCode.EKEYREUSED, "the idempotency key was used with another Destination", null);
-            throw HttpErrors.refused(reused, answer.revision(), List.of());
-        }
+        Requests.requireDestination(stated, to, answer);
         boolean replaced = !stated.created() || answer.reply() instanceof Reply.Results;
         Future<Void> below = infinite && stated.stat().type() == EntryType.DIRECTORY
                 ? new Members(stated.stat(), answer).copyFrom(source)

@@ -149,7 +149,7 @@ final class TreeMethods {
                 .compose(replaces -> replaces
                         ? Requests.firstAnswerOr(call, overItsTarget(call, to), command)
                         : call.execute(command, NO_BODY, guard))
-                .map(answer -> moved(answer, from.path(), overwrite));
+                .map(answer -> moved(answer, from.path(), to, overwrite));
     }
 
     /** Whether a symlink would replace its target, or a directory that holds that. A rename allows it, but here the link appears as its target. */
@@ -179,11 +179,12 @@ final class TreeMethods {
         return new RevisionedReply(call.service().revision(), refusal, false);
     }
 
-    private static Response moved(RevisionedReply answer, FilePath from, boolean overwrite) {
+    private static Response moved(RevisionedReply answer, FilePath from, FilePath to, boolean overwrite) {
         if (isLockedBelow(answer, from)) {
             return lockedBelow(answer);
         }
         Reply.Stated stated = (Reply.Stated) DavRefusals.transferred(answer, from);
+        Requests.requireDestination(stated, to, answer);
         boolean replaced = overwrite && !stated.created();
         return Response.empty(replaced ? Response.NO_CONTENT : Response.CREATED).at(answer);
     }

@@ -4,11 +4,14 @@ import io.metroon.gateway.content.ContentWrite;
 import io.metroon.gateway.facade.Exchange;
 import io.metroon.gateway.http.HeaderNames;
 import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.Preconditions;
+import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Command.IfExists;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Refusal;
@@ -61,7 +64,8 @@ final class CreateOperation {
     }
 
     private Future<Response> redirect() {
-        return stat().map(this::isParentMissing).map(parentMissing -> HdfsResponses.redirect(request));
+        // A retry must reach its first answer, whatever has become of the file.
+        return stat().map(found -> keyed || isParentMissing(found)).map(passed -> HdfsResponses.redirect(request));
     }
 
     private Future<RevisionedReply> stat() {
@@ -93,29 +97,59 @@ final class CreateOperation {
         // Below feature level 14, the guard of the exchange can't require that the file is still missing after the
         // upload.
         Future<Condition> condition = overwrite ? call.condition(path, true, true) : Future.succeededFuture(ABSENT);
-        return condition.compose(stated -> write(call.contentWrite(path, stated), asked, bytes));
+        return condition.compose(stated -> stat().compose(found -> write(found, stated, asked, bytes)));
     }
 
-    private Future<Response> write(ContentWrite write, int asked, ReadStream<Buffer> bytes) {
-        return stat().compose(
-                        found -> isParentMissing(found) ? makeParents().map(found) : Future.succeededFuture(found))
-                .compose(found -> attributes(found, asked))
-                .compose(attributes -> request.call().write(write.with(attributes), bytes))
-                .map(answer -> {
-                    if (overwrite && answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST) {
-                        throw HttpErrors.preconditionFailed(path + " exists, which the request doesn't expect");
-                    }
-                    HdfsResponses.made(answer);
-                    Response made = Response.empty(Response.CREATED).with(HttpHeaders.LOCATION, location());
-                    return made.at(answer);
-                });
-    }
-
-    private Future<Attributes> attributes(RevisionedReply found, int asked) {
-        if (found.reply() instanceof Reply.Stated old) {
-            return keepsMode(old.stat()).map(keeps -> made(keeps ? null : asked, request.owner()));
+    private Future<Response> write(RevisionedReply found, Condition stated, int asked, ReadStream<Buffer> bytes) {
+        boolean parentMissing;
+        try {
+            parentMissing = isParentMissing(found);
+        } catch (ProblemException refused) {
+            return keyed ? firstAnswerOr(refused, bytes) : Future.failedFuture(refused);
         }
-        return AclOperations.modeOfNew(request, FILE_MODE).map(mode -> made(mode, request.owner()));
+        return (parentMissing ? makeParents() : Future.succeededFuture())
+                .compose(made -> plan(found, stated, asked))
+                .compose(write -> request.call().write(write, bytes))
+                .map(this::created);
+    }
+
+    /** The file or its directory may have been moved after a first attempt, whose answer only the log knows. */
+    private Future<Response> firstAnswerOr(ProblemException refused, ReadStream<Buffer> bytes) {
+        Exchange call = request.call();
+        return call.write(call.contentWrite(path, Preconditions.NEVER), bytes).map(answer -> {
+            if (answer.reply() instanceof Refusal refusal && refusal.code() != ErrorCode.EKEYREUSED) {
+                throw refused;
+            }
+            return created(answer);
+        });
+    }
+
+    private Response created(RevisionedReply answer) {
+        if (overwrite && answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST) {
+            throw HttpErrors.preconditionFailed(path + " exists, which the request doesn't expect");
+        }
+        HdfsResponses.made(answer);
+        return Response.empty(Response.CREATED)
+                .with(HttpHeaders.LOCATION, location())
+                .at(answer);
+    }
+
+    private Future<ContentWrite> plan(RevisionedReply found, Condition stated, int asked) {
+        Exchange call = request.call();
+        if (!(found.reply() instanceof Reply.Stated old)) {
+            return AclOperations.modeOfNew(request, FILE_MODE)
+                    .map(mode -> call.contentWrite(path, stated).with(made(mode, request.owner())));
+        }
+        return keepsMode(old.stat()).map(keeps -> {
+            // If that file goes during the upload, a new one would get the default mode, which may be wider than the
+            // one asked for.
+            boolean needsSame = keeps
+                    && (FILE_MODE & ~asked) != 0
+                    && stated.equals(Condition.NONE)
+                    && call.has(Feature.INODE_CONDITIONS);
+            return call.contentWrite(path, needsSame ? Preconditions.sameEntry(old.stat()) : stated)
+                    .with(made(keeps ? null : asked, request.owner()));
+        });
     }
 
     /** The mode stays if it is part of an access control list, or if the user may at most write the file. */

@@ -7,6 +7,7 @@ import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.EntryType;
@@ -82,7 +83,10 @@ final class SummaryOperations {
                     names < 1 ? "namespacequota" : "storagespacequota", "it must be a limit, or -1 for none");
         }
         return request.call()
-                .query(new Query.GetDirectoryUsage(request.path()))
+                .query(
+                        new Query.GetDirectoryUsage(request.path()),
+                        new ReadMode.Linearizable(),
+                        request.call().timeout())
                 .compose(answer -> {
                     Quota before = ((Reply.Standings) HdfsResponses.found(answer))
                             .standings()

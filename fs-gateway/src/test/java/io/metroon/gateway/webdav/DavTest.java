@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.FeatureLevel;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -137,6 +140,35 @@ final class DavTest {
                         .status())
                 .isEqualTo(204);
         assertThat(dav("GET", "/f").text()).isEqualTo("x");
+    }
+
+    @Test
+    void anAdlerChecksum_needsNoLeadingZeros() {
+        assertThat(put("/f", "a", "OC-Checksum", "Adler32:620062").status()).isEqualTo(201);
+        assertThat(put("/f", "hello", "OC-Checksum", "Adler32:62c0215").status())
+                .isEqualTo(204);
+        assertThat(put("/f", "hullo", "OC-Checksum", "Adler32:62c0215").status())
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aKey_isNeitherForAnotherDestination_norForAnotherRange() {
+        metroon.service
+                .execute(new Command.RaiseLevel(FeatureLevel.NEWEST), null, Duration.ofSeconds(5))
+                .toCompletableFuture()
+                .join();
+        put("/log", "first");
+        dav("MOVE", "/log", "Destination", "/dav/log.1", "Idempotency-Key", "move");
+        put("/log", "second");
+        put("/log", "xx", "Content-Range", "bytes 0-1/*", "Idempotency-Key", "range");
+
+        assertThat(List.of(
+                        dav("MOVE", "/log", "Destination", "/dav/log.1", "Idempotency-Key", "move"),
+                        dav("MOVE", "/log", "Destination", "/dav/log.2", "Idempotency-Key", "move"),
+                        put("/log", "xx", "Content-Range", "bytes 0-1/*", "Idempotency-Key", "range"),
+                        put("/log", "xx", "Content-Range", "bytes 2-3/*", "Idempotency-Key", "range")))
+                .map(Answer::status)
+                .containsExactly(201, 422, 204, 422);
     }
 
     @Test

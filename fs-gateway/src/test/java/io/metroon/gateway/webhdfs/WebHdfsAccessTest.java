@@ -126,6 +126,29 @@ final class WebHdfsAccessTest {
 
     @Tag("full")
     @Test
+    void aPrivateUpload_makesNoReadableFile_ifTheOldOneGoesMeanwhile() {
+        overwrite(root, "666");
+        hdfs(root, "PUT", "/d", "SETPERMISSION&permission=777");
+        try (RawConnection slow = metroon.connect()) {
+            slow.say("""
+                    PUT /webhdfs/v1/d/f?op=CREATE&overwrite=true&data=true&permission=600 HTTP/1.1
+                    Host: localhost
+                    Authorization: %s
+                    Content-Length: 6
+                    Expect: 100-continue
+
+                    """.formatted(ada));
+            assertThat(slow.hear().status()).isEqualTo(100);
+            hdfs(root, "DELETE", "/d/f", "DELETE");
+            slow.say("secret");
+
+            assertThat(slow.hear().status()).isBetween(400, 499);
+        }
+        assertThat(hdfs(root, "GET", "/d/f", "GETFILESTATUS").status()).isEqualTo(404);
+    }
+
+    @Tag("full")
+    @Test
     void anAccessControlList_givesRightsWithinItsMask_andOnlyTheOwnerChangesIt() {
         hdfs(root, "PUT", "/d", "MKDIRS&permission=700");
         hdfs(root, "PUT", "/d", "MODIFYACLENTRIES&aclspec=user:ada:rwx,mask::r-x");

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Entries and their attributes over WebHDFS. */
 @ExtendWith(VertxExtension.class)
@@ -143,6 +145,26 @@ final class WebHdfsTest {
                 .isEqualTo("{\"boolean\":true}");
         assertThat(metroon.send("DELETE", delete, "Idempotency-Key", "d").text())
                 .isEqualTo("{\"boolean\":true}");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/d", "/d/f"})
+    void aRetryOfCreate_returnsTheFirstResponse_afterTheFileHasMoved(String moved) {
+        String first = "/webhdfs/v1/d/f?op=CREATE&createparent=false";
+        byte[] bytes = "x".getBytes(UTF_8);
+        hdfs("PUT", "/d", "op=MKDIRS");
+        metroon.sendBytes("PUT", first + "&data=true", bytes, "Idempotency-Key", "k");
+        hdfs("PUT", moved, "op=RENAME&destination=/moved");
+        if (moved.equals("/d/f")) {
+            hdfs("PUT", moved, "op=MKDIRS");
+        }
+
+        assertThat(metroon.send("PUT", first, "Idempotency-Key", "k").status()).isEqualTo(307);
+        assertThat(metroon.sendBytes("PUT", first + "&data=true", bytes, "Idempotency-Key", "k")
+                        .status())
+                .isEqualTo(201);
+        assertThat(thrown(metroon.sendBytes("PUT", first + "&data=true", bytes, "Idempotency-Key", "other")))
+                .isEqualTo(moved.equals("/d") ? "404 FileNotFoundException" : "403 FileAlreadyExistsException");
     }
 
     @Test
