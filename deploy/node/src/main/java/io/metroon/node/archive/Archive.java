@@ -57,6 +57,7 @@ public final class Archive implements AutoCloseable {
     private static final Pattern OWNER_FORM = Pattern.compile(
             "metroon archive [12]\ncluster (\\S+)\nepoch ([0-9]{1,18})\n(?:histories ([1-9][0-9]{0,5})\n)?");
     private static final Pattern HEAD_FORM = Pattern.compile("\\S+ \\S+ ([0-9]{1,18})\n");
+    private static final Pattern PAIR = Pattern.compile("([0-9]{1,18}) ([0-9]{1,18})\n");
     private static final Pattern NUMBERED = Pattern.compile("([0-9]{16})-([0-9]{16})-([0-9]{16})");
 
     /** All objects at the location. An encrypted archive is in a directory of it, perhaps beside a plain one from before. */
@@ -262,31 +263,36 @@ public final class Archive implements AutoCloseable {
         return next;
     }
 
+    /** A moment by the wall clock and by the log clock, which stands still while the cluster does. */
+    record Moment(long wallMillis, long logMillis) {}
+
     /**
      * When this history began. The first call notes that, since retention deletes the first base.
      *
-     * @param nowMillis counts if there is no base yet
+     * @param latestMillis a later note is of a wrong wall clock, and is replaced
      */
-    long beganMillis(long nowMillis) throws IOException {
-        Optional<Long> noted = number(store, BEGAN, "");
+    Moment began(Moment now, long latestMillis) throws IOException {
+        Optional<Moment> noted = pair(store, BEGAN)
+                .map(numbers -> new Moment(numbers[0], numbers[1]))
+                .filter(moment -> moment.wallMillis() <= latestMillis);
         if (noted.isPresent()) {
             return noted.get();
         }
-        long began = bases().stream().mapToLong(Base::timeMillis).min().orElse(nowMillis);
+        long wallMillis = bases().stream().mapToLong(Base::timeMillis).reduce(now.wallMillis(), Math::min);
+        Moment began = new Moment(wallMillis, Math.max(0, now.logMillis() - (now.wallMillis() - wallMillis)));
         try {
-            put(store, BEGAN, began + "\n");
+            put(store, BEGAN, began.wallMillis() + " " + began.logMillis() + '\n');
         } catch (IOException full) {
             // Retention must still run, and the next call tries again.
         }
         return began;
     }
 
-    /** The number that follows a prefix in an object of one line; empty if it is absent, damaged, or has another form. */
-    private Optional<Long> number(ObjectStore from, String name, String prefix) throws IOException {
+    /** The two numbers in an object; empty if it is absent, damaged, or has another form. */
+    private Optional<long[]> pair(ObjectStore from, String name) throws IOException {
         try {
-            return text(from, name)
-                    .filter(line -> line.matches(prefix + "[0-9]{1,18}\n"))
-                    .map(line -> Long.parseLong(line.substring(prefix.length()).strip()));
+            return text(from, name).map(PAIR::matcher).filter(Matcher::matches).map(found ->
+                    new long[] {Long.parseLong(found.group(1)), Long.parseLong(found.group(2))});
         } catch (DamagedException e) {
             return Optional.empty();
         }
@@ -517,7 +523,9 @@ public final class Archive implements AutoCloseable {
 
     /** The number of the history that a drill has checked; empty if the drill didn't say. */
     Optional<Long> historyOf(DrillResult drill) throws IOException {
-        return number(root, DRILLED, drill.endMillis() + " ");
+        return pair(root, DRILLED)
+                .filter(numbers -> numbers[0] == drill.endMillis())
+                .map(numbers -> numbers[1]);
     }
 
     Optional<DrillResult> lastDrill() throws IOException {

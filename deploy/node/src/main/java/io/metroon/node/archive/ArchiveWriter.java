@@ -276,11 +276,10 @@ final class ArchiveWriter {
 
     /** Whether the plain archive has revisions within the time of retention, which may need any chunk too. */
     private boolean isPlainRetained(ArchiveStatus.Range first) {
-        return followsPlain && isRetained(first.fromTime().toEpochMilli());
-    }
-
-    private boolean isRetained(long timeMillis) {
-        return Math.min(source.nowMillis(), namespace.nowMillis()) - timeMillis < retention.archiveKeepMillis();
+        return followsPlain
+                && Math.min(source.nowMillis(), namespace.nowMillis())
+                                - first.fromTime().toEpochMilli()
+                        < retention.archiveKeepMillis();
     }
 
     long copiedRevision() {
@@ -386,9 +385,13 @@ final class ArchiveWriter {
             historyAlarm = "";
             retainsEarlier = false;
         } else if (Math.abs(nowMillis - rivalsReadMillis) >= RETRY_MILLIS) {
+            Archive.Moment now = new Archive.Moment(nowMillis, namespace.nowMillis());
+            Archive.Moment began =
+                    archive.history() == 1 ? new Archive.Moment(0, 0) : archive.began(now, nowMillis + RIVAL_MILLIS);
+            long ageMillis = Math.min(now.wallMillis() - began.wallMillis(), now.logMillis() - began.logMillis());
+            retainsEarlier = ageMillis < retention.archiveKeepMillis() && hasEarlierBases();
             // The beginning of this history counts too: the other may have been idle for long.
-            long lastMillis = archive.history() == 1 ? 0 : archive.beganMillis(nowMillis);
-            retainsEarlier = isRetained(lastMillis) && hasEarlierBases();
+            long lastMillis = began.wallMillis();
             for (int number = 1; number <= histories; number++) {
                 Matcher signed = SIGNATURE.matcher(archive.history(number).head());
                 if (number != archive.history() && signed.matches()) {

@@ -42,6 +42,9 @@ final class BucketControl implements SpaceAdmin {
     private static final int COMMANDS_MAX = 64;
     private static final String PINNED = "its node.yaml names the present endpoint, and it would go on using that";
 
+    /** An attempt to change the endpoint lists the whole bucket. */
+    private static final long UPDATE_PAUSE_NANOS_MAX = TimeUnit.HOURS.toNanos(1);
+
     private final OwnReplica replica;
     private final NodeChunks chunks;
     private final ContentLog log;
@@ -69,6 +72,7 @@ final class BucketControl implements SpaceAdmin {
     private volatile String parametersAlarm = "";
     private long nextRoundNanos = System.nanoTime();
     private long nextUpdateNanos = System.nanoTime();
+    private long updatePauseNanos;
 
     BucketControl(
             OwnReplica replica,
@@ -188,8 +192,11 @@ final class BucketControl implements SpaceAdmin {
                     parametersAlarm =
                             "this node uses the bucket's parameters of node.yaml, but the log can't take them up: "
                                     + e.getMessage();
+                    updatePauseNanos = Math.min(Math.max(2 * updatePauseNanos, sweepNanos), UPDATE_PAUSE_NANOS_MAX);
+                    nextUpdateNanos = System.nanoTime() + updatePauseNanos;
                     throw Transfers.failure(e);
                 }
+                updatePauseNanos = 0;
                 log.apply(new ContentChange.UseBucket(replica.cluster(), location, true));
             }
         }

@@ -47,13 +47,15 @@ record ChunkRetention(
      * Whether a chunk may be deleted that is garbage to the namespace.
      *
      * @param collected whether the namespace lists it as collected. Any other object of a bucket may belong to a history that was given up,
-     *     or, without that list, have died just now
+     *     which the archive may still offer, or, without that list, have died just now
      */
     boolean mayDelete(Chunk garbage, boolean collected) {
-        return !suspended
-                && (!inBucket
-                        || keepMillis == 0
-                        || collected
-                        || (listsDead && garbage.deadlineMillis() + keepMillis < nowMillis));
+        boolean expired = keepMillis == 0 || (listsDead && garbage.deadlineMillis() + keepMillis < nowMillis);
+        return !suspended && (!inBucket || collected || (expired && !archiveMayNeedAny()));
+    }
+
+    /** Without the list of dead chunks, an archive copies what it needs. */
+    private boolean archiveMayNeedAny() {
+        return listsDead && archive != null && archive.oldestRevision() == 0;
     }
 }

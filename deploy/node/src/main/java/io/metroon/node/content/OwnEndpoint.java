@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
@@ -44,6 +45,8 @@ final class OwnEndpoint {
         byte[] drawn = UUID.randomUUID().toString().getBytes(StandardCharsets.US_ASCII);
         try (ObjectStore own = ObjectStore.open(now.location());
                 ObjectStore logged = ObjectStore.open(now.logged())) {
+            // If the log's endpoint is out of reach, this fails before a write costs anything.
+            Optional<byte[]> unused = logged.get(object, 1);
             own.put(object, drawn);
             try {
                 boolean same =

@@ -43,6 +43,9 @@ class HistoriesTest {
     Path directory;
 
     private long nowMillis = 1_800_000_000_000L;
+    /** Of the log clock, as after downtime. */
+    private long wallAheadMillis;
+
     private ArchiveSettings settings;
 
     @BeforeEach
@@ -215,6 +218,7 @@ class HistoriesTest {
     void anEarlierHistory_keepsItsChunksForTheTimeOfRetention_unlessItIsRemoved(boolean removed, @TempDir Path away)
             throws IOException {
         settings = keeping(40);
+        wallAheadMillis = Duration.ofDays(30).toMillis();
         Cluster setBack = setBack();
         passHours(30, setBack);
         assertThat(setBack.writer.oldestRevision()).isZero();
@@ -225,6 +229,20 @@ class HistoriesTest {
         passHours(removed ? 1 : 11, setBack);
 
         assertThat(setBack.writer.oldestRevision()).isPositive();
+    }
+
+    @Test
+    void theAlarm_ends_ifTheHistoryBeganUnderAWrongClock() throws IOException {
+        Cluster abandoned = founded();
+        Cluster setBack = abandoned.copy();
+        abandoned.put(3).settle();
+        wallAheadMillis = Duration.ofDays(365).toMillis();
+        setBack.put(1).settle();
+
+        wallAheadMillis = 0;
+        passHours(26, setBack);
+
+        assertThat(setBack.writer.alarms()).isEmpty();
     }
 
     private ArchiveSettings keeping(int hours) {
@@ -362,7 +380,7 @@ class HistoriesTest {
 
         @Override
         public long nowMillis() {
-            return nowMillis;
+            return nowMillis + wallAheadMillis;
         }
     }
 }

@@ -71,6 +71,16 @@ class ChunkRetentionTest {
                 .isEqualTo(deleted);
     }
 
+    @ParameterizedTest
+    @CsvSource({"0, false", "7, true"})
+    void anUnknownObjectOfABucket_stays_whileTheArchiveMayNeedAnyChunk(long oldestRevision, boolean deleted) {
+        ChunkRetention retention =
+                new ChunkRetention(false, true, true, 0, NOW, new ArchiveProgress(oldestRevision, 9, 0), false);
+
+        assertThat(retention.mayDelete(CHUNK, false)).isEqualTo(deleted);
+        assertThat(retention.mayDelete(CHUNK, true)).isTrue();
+    }
+
     @Test
     void ofEachSetting_theSafestValueCounts_andAnOverruledNodeSaysSo() {
         RetentionSettings hasty = new RetentionSettings(0, 1, "/a", 1, 1, false);
