@@ -20,6 +20,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 
 /**
@@ -45,6 +46,7 @@ final class NodeHealth<R> {
     private final NavigableMap<Long, CompletableFuture<Void>> agreements = new TreeMap<>();
     private volatile DiskSpace room = DiskSpace.AMPLE;
     private volatile String quarantined = "";
+    private final AtomicInteger quarantines = new AtomicInteger();
     private volatile List<String> alarms = List.of();
     private volatile String damage = "";
     private volatile Map<Integer, HealthReports.Dated> machines = Map.of();
@@ -101,6 +103,11 @@ final class NodeHealth<R> {
     /** Why this node answers no requests; empty if it does. */
     String quarantined() {
         return quarantined;
+    }
+
+    /** How many quarantines have begun. On any thread. */
+    int quarantines() {
+        return quarantines.get();
     }
 
     List<String> alarms() {
@@ -353,6 +360,7 @@ final class NodeHealth<R> {
 
     private void enter(String why) {
         quarantined = why;
+        quarantines.incrementAndGet();
         loop.snapshots().withdraw();
         settleAgreements();
         updateAlarms();

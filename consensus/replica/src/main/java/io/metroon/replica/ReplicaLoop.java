@@ -192,6 +192,10 @@ final class ReplicaLoop<R> {
         return !health.quarantined().isEmpty();
     }
 
+    int quarantines() {
+        return health.quarantines();
+    }
+
     long doubtedFrom() {
         return applier.doubtedFrom();
     }

@@ -4,6 +4,8 @@ import io.metroon.consensus.ClockReading;
 import io.metroon.consensus.CoreView;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /** Permits for reads of every {@link ReadLevel}; called on any thread. */
 final class ReplicaReads {
@@ -19,35 +21,34 @@ final class ReplicaReads {
 
     /** See {@link Replica#position}. */
     CompletableFuture<ReadPermit> position(ReadLevel level, Duration timeout) {
+        int quarantines = loop.quarantines();
+        // A read may be evaluated before its permit comes, on a state that is found wrong and rebuilt meanwhile.
+        BooleanSupplier sound = () -> !loop.isQuarantined() && loop.quarantines() == quarantines;
+        Function<Long, ReadPermit> lasting = slot -> new ReadPermit(slot, sound);
         return switch (level) {
-            case ReadLevel.Lease _ -> underLease(timeout);
-            case ReadLevel.Quorum _ -> ask(PendingReads.Ask.QUORUM, timeout).thenApply(this::lasting);
+            case ReadLevel.Lease _ -> underLease(timeout, sound);
+            case ReadLevel.Quorum _ -> ask(PendingReads.Ask.QUORUM, timeout).thenApply(lasting);
             case ReadLevel.Bounded bounded ->
                 local.needsConfirmation(bounded.staleness())
-                        ? confirmed(bounded.staleness(), timeout)
-                        : bounded(bounded.staleness());
+                        ? confirmed(bounded.staleness(), timeout, sound)
+                        : bounded(bounded.staleness(), sound);
             case ReadLevel.AtLeast atLeast ->
-                awaitApplied(atLeast.slot(), timeout).thenApply(this::lasting);
-            case ReadLevel.Stale _ -> stale();
-            case ReadLevel.Linearizable _ -> readIndex(timeout).thenApply(this::lasting);
+                awaitApplied(atLeast.slot(), timeout).thenApply(lasting);
+            case ReadLevel.Stale _ -> stale(sound);
+            case ReadLevel.Linearizable _ -> readIndex(timeout).thenApply(lasting);
         };
     }
 
-    /** A permit that holds unless the state turns out to be wrong. */
-    private ReadPermit lasting(long slot) {
-        return new ReadPermit(slot, () -> !loop.isQuarantined());
-    }
-
-    private CompletableFuture<ReadPermit> stale() {
+    private CompletableFuture<ReadPermit> stale(BooleanSupplier sound) {
         CompletableFuture<ReadPermit> future = new CompletableFuture<>();
         if (!loop.refuseIfUnfit(future)) {
-            future.complete(lasting(loop.applied()));
+            future.complete(new ReadPermit(loop.applied(), sound));
         }
         return future;
     }
 
     /** Asks the leader first, for no longer than the bound. That also ends its idleness, so the next reads need not ask. */
-    private CompletableFuture<ReadPermit> confirmed(Duration staleness, Duration timeout) {
+    private CompletableFuture<ReadPermit> confirmed(Duration staleness, Duration timeout, BooleanSupplier sound) {
         CompletableFuture<ReadPermit> future = new CompletableFuture<>();
         if (loop.refuseIfUnfit(future)) {
             return future;
@@ -57,19 +58,19 @@ final class ReplicaReads {
         passOn(
                 reached.thenAccept(slot -> local.confirmedByRead(asked, slot))
                         .exceptionally(unanswered -> null) // then the refusal names the age of the state
-                        .thenCompose(ignored -> bounded(staleness)),
+                        .thenCompose(ignored -> bounded(staleness, sound)),
                 future);
         Duration wait = staleness.compareTo(timeout) < 0 ? staleness : timeout;
         loop.post(future, () -> pending.add(PendingReads.Ask.LEADER, wait, reached));
         return future;
     }
 
-    private CompletableFuture<ReadPermit> bounded(Duration staleness) {
+    private CompletableFuture<ReadPermit> bounded(Duration staleness, BooleanSupplier sound) {
         CompletableFuture<ReadPermit> future = new CompletableFuture<>();
         if (!loop.refuseIfUnfit(future)) {
             try {
                 ReadPermit young = local.bounded(staleness, loop.applied());
-                future.complete(new ReadPermit(young.slot(), () -> young.stillHolds() && !loop.isQuarantined()));
+                future.complete(new ReadPermit(young.slot(), () -> young.stillHolds() && sound.getAsBoolean()));
             } catch (ReplicaException tooOld) {
                 future.completeExceptionally(tooOld);
             }
@@ -78,7 +79,7 @@ final class ReplicaReads {
     }
 
     /** While the lease holds, no other node can have got anything chosen: this leader knows all that is. */
-    private CompletableFuture<ReadPermit> underLease(Duration timeout) {
+    private CompletableFuture<ReadPermit> underLease(Duration timeout, BooleanSupplier sound) {
         CompletableFuture<ReadPermit> future = new CompletableFuture<>();
         if (loop.refuseIfUnfit(future)) {
             return future;
@@ -90,8 +91,8 @@ final class ReplicaReads {
             boolean leased = now.canServe() && local.holdsLease();
             passOn(
                     reached.thenApply(slot -> leased
-                            ? new ReadPermit(slot, () -> local.holdsLeaseSince(turn) && !loop.isQuarantined())
-                            : lasting(slot)),
+                            ? new ReadPermit(slot, () -> local.holdsLeaseSince(turn) && sound.getAsBoolean())
+                            : new ReadPermit(slot, sound)),
                     future);
             if (leased) {
                 pending.awaitApplied(now.knownChosenUpTo(), timeout, reached);

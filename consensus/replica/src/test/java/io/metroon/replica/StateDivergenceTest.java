@@ -61,6 +61,11 @@ class StateDivergenceTest {
             }
             int spoiled = 2;
             cluster.node(spoiled).machine.spoil();
+            ReadPermit askedWhileWrong = cluster.node(spoiled)
+                    .replica
+                    .position(ReadLevel.DEFAULT, TIMEOUT)
+                    .join();
+            assertThat(askedWhileWrong.stillHolds()).isTrue();
             // Up to after the checksum at slot 192, but before the snapshot at 200: that one cuts the log, and a
             // difference found later could only be repaired at a start.
             propose(cluster.node(1), 150, 194);
@@ -72,6 +77,7 @@ class StateDivergenceTest {
                     .singleElement()
                     .asString()
                     .contains("the states after slot", "node 1 has", "node 3 has");
+            assertThat(askedWhileWrong.stillHolds()).isFalse();
             long slot = cluster.node(1).replica.readIndex(TIMEOUT).join();
             cluster.node(spoiled).replica.awaitApplied(slot, TIMEOUT).join();
             assertThat(cluster.node(spoiled).machine.commands())
