@@ -15,15 +15,28 @@ enum Access {
     /** In a volume's context: one of its modes is ReadWriteMany. A kubelet passes only the first. */
     static final String MANY_WRITERS = "manyWriters";
 
+    /** In a volume's context: its modes are ReadOnlyMany and ReadWriteOnce. */
+    static final String ONE_WRITER = "oneWriter";
+
     final String suffix;
 
     Access(String suffix) {
         this.suffix = suffix;
     }
 
+    /** The mode that a kubelet has passed, unless that only reads and the volume has another that writes. */
+    static Capability.Mode mode(Capability.Mode first, Map<String, String> context) {
+        if (first != Capability.Mode.MULTI_NODE_READER_ONLY) {
+            return first;
+        } else if ("true".equals(context.get(MANY_WRITERS))) {
+            return Capability.Mode.MULTI_NODE_MULTI_WRITER;
+        }
+        return "true".equals(context.get(ONE_WRITER)) ? Capability.Mode.MULTI_NODE_SINGLE_WRITER : first;
+    }
+
     /** Of a mount that may be written. */
-    static Access of(Capability.Mode mode, Map<String, String> context) {
-        return switch (mode) {
+    static Access of(Capability.Mode first, Map<String, String> context) {
+        return switch (mode(first, context)) {
             case SINGLE_NODE_READER_ONLY, MULTI_NODE_READER_ONLY -> READER;
             case MULTI_NODE_MULTI_WRITER -> SHARED_WRITER;
             default -> "true".equals(context.get(MANY_WRITERS)) ? SHARED_WRITER : SOLE_WRITER;

@@ -69,8 +69,9 @@ record ControllerService(Clients clients, Layout layout) {
         Set<Access> modes = request.getVolumeCapabilitiesList().stream()
                 .map(capability -> Access.of(capability.getAccessMode().getMode(), Map.of()))
                 .collect(Collectors.toSet());
-        if (modes.containsAll(Set.of(Access.SOLE_WRITER, Access.SHARED_WRITER))) {
-            volume.putVolumeContext(Access.MANY_WRITERS, "true");
+        if (modes.size() > 1) {
+            volume.putVolumeContext(
+                    modes.contains(Access.SHARED_WRITER) ? Access.MANY_WRITERS : Access.ONE_WRITER, "true");
         }
         if (source.isPresent()) {
             volume.setContentSource(request.getVolumeContentSource());

@@ -39,8 +39,21 @@ record Fence(BlockingMetroonClient client, MetroonPath path, String label) {
         return label + ofVolume(path);
     }
 
+    /** For a mount's leases of files and delegations. They outlast its heartbeat by an hour. */
+    static String filesLabel(String label, MetroonPath path) {
+        return label + inVolume(path);
+    }
+
     private static String ofVolume(MetroonPath path) {
-        return " of " + UUID.nameUUIDFromBytes(path.encoded().getBytes(StandardCharsets.UTF_8));
+        return " of " + idOf(path);
+    }
+
+    private static String inVolume(MetroonPath path) {
+        return " in " + idOf(path);
+    }
+
+    private static UUID idOf(MetroonPath path) {
+        return UUID.nameUUIDFromBytes(path.encoded().getBytes(StandardCharsets.UTF_8));
     }
 
     /** The labels of the other workers' mounts that exclude this one. */
@@ -51,10 +64,12 @@ record Fence(BlockingMetroonClient client, MetroonPath path, String label) {
                         .filter(token -> token.path().equals(path))
                         .map(Accounts.Token::label)
                 : client.leases().list().stream().map(Lease::label).filter(other -> other.endsWith(ofVolume(path)));
-        return all.filter(other -> !MountTokens.placeIn(other).equals(MountTokens.placeIn(label)))
-                .filter(other -> Access.inLabel(label).excludes(Access.inLabel(other)))
-                .distinct()
-                .toList();
+        return all.filter(this::isRival).distinct().toList();
+    }
+
+    private boolean isRival(String other) {
+        return !MountTokens.placeIn(other).equals(MountTokens.placeIn(label))
+                && Access.inLabel(label).excludes(Access.inLabel(other));
     }
 
     /**
@@ -123,7 +138,10 @@ record Fence(BlockingMetroonClient client, MetroonPath path, String label) {
         }
     }
 
-    /** Frees the locks and delegations of mounts that have no token any more. A new pod would wait for them to lapse. */
+    /**
+     * Frees the locks and delegations of mounts that have no token any more. A new pod would wait for them to lapse. Without users it takes
+     * those of the rivals that have no heartbeat any more, or they could still store what they have buffered.
+     */
     void evictRevoked() {
         MountTokens tokens = new MountTokens(client);
         if (tokens.hasUsers()) {
@@ -131,6 +149,14 @@ record Fence(BlockingMetroonClient client, MetroonPath path, String label) {
             List<Lease> leases = client.leases().list();
             Set<String> valid = places(tokens.list().stream().map(Accounts.Token::label));
             evict(leases, place -> !place.isEmpty() && !valid.contains(place));
+        } else {
+            List<Lease> leases = client.leases().list();
+            Set<String> beating =
+                    places(leases.stream().map(Lease::label).filter(other -> other.endsWith(ofVolume(path))));
+            Set<String> rivals = places(leases.stream()
+                    .map(Lease::label)
+                    .filter(other -> other.contains(inVolume(path)) && isRival(other)));
+            evict(leases, place -> rivals.contains(place) && !beating.contains(place));
         }
     }
 

@@ -74,7 +74,8 @@ final class NodeService {
     Empty stage(Stage request) throws IOException, InterruptedException {
         Capability capability = request.getVolumeCapability();
         // With this mode all workers stage the volume, and the one that publishes it for writing is the writer.
-        boolean reads = capability.getAccessMode().getMode() == Capability.Mode.MULTI_NODE_SINGLE_WRITER;
+        boolean reads = Access.mode(capability.getAccessMode().getMode(), request.getVolumeContextMap())
+                == Capability.Mode.MULTI_NODE_SINGLE_WRITER;
         Mounts.Wanted wanted = wanted(
                 request.getVolumeId(),
                 request.getStagingTargetPath(),

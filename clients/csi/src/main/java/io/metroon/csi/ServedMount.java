@@ -267,7 +267,7 @@ final class ServedMount {
                     staging.path(),
                     staging.directory(),
                     options.flags,
-                    worker.label(staging.directory()),
+                    Fence.filesLabel(label(), staging.path()),
                     worker.heapBytes(),
                     options.delegates,
                     (what, failure) -> onFailure(own, what, failure),

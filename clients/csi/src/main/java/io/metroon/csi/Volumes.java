@@ -27,7 +27,7 @@ import java.util.OptionalLong;
  * Creates and deletes the volumes and snapshots of a {@link Layout}, for one caller at a time.
  *
  * <p>Each method takes several steps, and continues where an earlier call was cut off. A volume is prepared under another name and renamed
- * last, so one that exists has its content and its quota.
+ * last, so one that exists has its content. It has its quota too, unless that is noted as {@link #DUE_QUOTA}.
  */
 final class Volumes {
     private static final long DEFAULT_BYTES = 1L << 30;
@@ -43,6 +43,12 @@ final class Volumes {
 
     /** Of a home: the class has set no limit of entries, so that grows with the volume. */
     private static final String FILES_BY_SIZE = "user.csi.filesBySize";
+
+    /**
+     * Of a home: the bytes and entries of a quota that is set only after the rename. Below versions the rename keeps a version of each entry,
+     * which would count for that quota.
+     */
+    private static final String DUE_QUOTA = "user.csi.dueQuota";
 
     /** A volume has an entry for each block of a local disk. Names, symlinks and small attributes take about that much at most. */
     private static final long BYTES_PER_ENTRY = 4 << 10;
@@ -99,6 +105,7 @@ final class Volumes {
         Optional<String> begun = source(id);
         boolean sameSource = begun.equals(Optional.of(source.orElse(NO_SOURCE)));
         if (client.exists(layout.data(id))) {
+            setDueQuota(id);
             Quota quota = quota(id);
             long bytes = quota.bytes().orElse(0);
             if (!sameSource
@@ -135,15 +142,18 @@ final class Volumes {
         } else {
             fill(unfinished, id, source.get());
         }
+        long entries = files.orElse(entries(bytes));
+        boolean later = source.isPresent() && versionsAt(home).isPresent();
+        Attributes noted = later
+                ? Attributes.NONE.xattr(DUE_QUOTA, Octets.of(bytes + " " + entries))
+                : Attributes.NONE.removeXattr(DUE_QUOTA);
         client.setAttributes(
                 home,
-                files.isEmpty()
-                        ? Attributes.NONE.xattr(FILES_BY_SIZE, Octets.of("true"))
-                        : Attributes.NONE.removeXattr(FILES_BY_SIZE));
+                files.isEmpty() ? noted.xattr(FILES_BY_SIZE, Octets.of("true")) : noted.removeXattr(FILES_BY_SIZE));
         client.quotas()
                 .set(
                         new Quota.Directory(unfinished),
-                        Quota.NONE.withBytes(bytes).withEntries(files.orElse(entries(bytes))));
+                        later ? Quota.NONE : Quota.NONE.withBytes(bytes).withEntries(entries));
         parameters
                 .versions()
                 .ifPresentOrElse(
@@ -154,7 +164,21 @@ final class Volumes {
                                                 .keep(time)),
                         () -> endVersions(unfinished));
         client.rename(unfinished, layout.data(id), RenameMode.NOREPLACE);
+        if (later) {
+            setDueQuota(id);
+        }
         return bytes;
+    }
+
+    private void setDueQuota(String id) {
+        client.getXattr(layout.home(id), DUE_QUOTA).ifPresent(due -> {
+            String[] limits = due.toString().split(" ", 2);
+            client.quotas()
+                    .set(
+                            new Quota.Directory(layout.data(id)),
+                            Quota.NONE.withBytes(Long.parseLong(limits[0])).withEntries(Long.parseLong(limits[1])));
+            client.setAttributes(layout.home(id), Attributes.NONE.removeXattr(DUE_QUOTA));
+        });
     }
 
     /** Of a volume or a snapshot. */

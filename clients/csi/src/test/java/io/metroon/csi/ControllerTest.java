@@ -21,6 +21,7 @@ import io.metroon.client.Transaction;
 import io.metroon.client.Trash;
 import io.metroon.client.Versions;
 import io.metroon.csi.wire.Capability;
+import io.metroon.csi.wire.CreateVolume;
 import io.vertx.grpc.common.GrpcStatus;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -37,6 +38,7 @@ import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class ControllerTest {
@@ -324,6 +326,40 @@ class ControllerTest {
                 .getVolume()
                 .getVolumeContextMap();
         assertThat(Access.of(Capability.Mode.SINGLE_NODE_WRITER, context)).isEqualTo(Access.SHARED_WRITER);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "SINGLE_NODE_WRITER, SOLE_WRITER",
+        "MULTI_NODE_MULTI_WRITER, SHARED_WRITER",
+        "MULTI_NODE_READER_ONLY, READER"
+    })
+    void aClaimThatBeginsWithReadOnlyMany_isWrittenByItsOtherMode(Capability.Mode second, Access expected) {
+        CreateVolume.Builder claim = volume("a", 1, "").clearVolumeCapabilities();
+        for (Capability.Mode mode : List.of(Capability.Mode.MULTI_NODE_READER_ONLY, second)) {
+            claim.addVolumeCapabilities(
+                    shared().setAccessMode(Capability.Access.newBuilder().setMode(mode)));
+        }
+        Map<String, String> context =
+                driver.controller.create(claim.build()).getVolume().getVolumeContextMap();
+        assertThat(Access.of(Capability.Mode.MULTI_NODE_READER_ONLY, context)).isEqualTo(expected);
+    }
+
+    @Test
+    void belowVersions_aCloneHasItsWholeQuota_whereverItsCreationIsCutOff() {
+        driver.create("a", 10, "");
+        root.putContent("/volumes/a/data/f", new byte[6]);
+        root.versions().set(driver.layout.root(), Versions.Settings.of(Versions.State.ENABLED));
+        for (int requests = 0; !root.exists("/volumes/clone/data"); requests++) {
+            driver.requestsLeft.set(requests);
+            assertFails(GrpcStatus.FAILED_PRECONDITION, "cut off", () -> driver.create("clone", 10, "a"));
+        }
+        driver.requestsLeft.set(Integer.MAX_VALUE);
+
+        driver.create("clone", 10, "a");
+
+        root.putContent("/volumes/clone/data/g", new byte[4]);
+        assertFails(GrpcStatus.RESOURCE_EXHAUSTED, "quota", () -> root.putContent("/volumes/clone/data/h", "x"));
     }
 
     @Test

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metroon.client.Accounts;
+import io.metroon.client.Lease;
 import io.metroon.client.Leases;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
@@ -238,6 +239,34 @@ class OneWriterTest {
             b.leave();
             machines.clear();
             assertThat(status).isZero();
+        }
+    }
+
+    @Test
+    void withoutUsers_aWriterWhoseHeartbeatHasExpired_losesItsOpenFiles() throws Exception {
+        try (InMemoryNode open = InMemoryNode.start();
+                Clients clients = new Clients(() -> MetroonClient.builder().endpoints(open.url()), null)) {
+            open.client().blocking().createDirectories("/volumes/v/data");
+            Leases leases = open.client().blocking().leases();
+            Machine a = new Machine("a", clients, Duration.ZERO);
+            Machine b = new Machine("b", clients, Duration.ZERO);
+            a.publish("pod", Mode.SINGLE_NODE_WRITER);
+            Process writer = shell("exec 3> a/pod/f; echo open; read end");
+            assertThat(writer.inputReader().readLine()).isEqualTo("open");
+            assertThat(a.mounts.suspend()).isTrue();
+            leases.list().stream().filter(lease -> lease.handles() == 0).forEach(lease -> leases.evict(lease.id()));
+            assertThat(leases.list()).isNotEmpty();
+
+            b.publish("pod", Mode.SINGLE_NODE_WRITER);
+
+            List<String> left = leases.list().stream().map(Lease::label).toList();
+            a.takeOver(Duration.ZERO);
+            writer.getOutputStream().close();
+            writer.waitFor();
+            a.leave();
+            b.leave();
+            machines.clear();
+            assertThat(left).noneMatch(label -> label.matches(".* on a\\b.*"));
         }
     }
 
