@@ -17,6 +17,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -241,16 +242,66 @@ class TransferChangesTest {
         assertThat(target.resolve("f").toFile().length()).isZero();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void export_listsNoOtherDirectoryThanItHasSeen(boolean bySymlink) throws Exception {
+        fs.createDirectories("/d/sub");
+        fs.createDirectory("/private");
+        fs.putContent("/private/secret", "x");
+        Change replace = () -> {
+            fs.delete("/d/sub");
+            if (bySymlink) {
+                fs.createSymlink("/d/sub", "/private");
+            } else {
+                fs.rename("/private", "/d/sub");
+            }
+        };
+
+        failsAfter(replace, "/d/sub?list", "export", "/d", target);
+
+        assertThat(metroon.out()).contains("/d/sub");
+        assertThat(target.resolve("sub")).isEmptyDirectory();
+    }
+
+    @Test
+    void export_listsWithoutAnchors_atANodeThatRefusesThem() throws IOException {
+        fs.createDirectories("/d/a");
+        fs.createDirectories("/d/b/c");
+        try (Relay relay = new Relay(node.url())) {
+            relay.refuses =
+                    request -> Optional.of(new Relay.Refusal(400, "EINVAL")).filter(any -> request.contains("anchor="));
+
+            assertThat(run(relay.url(), "export", "/d", target))
+                    .as(metroon.out())
+                    .isZero();
+        }
+        assertThat(target.resolve("b/c")).isDirectory();
+    }
+
+    @Test
+    void aContinuedImport_closesWhatTheSourceHasLost() {
+        fs.createDirectories("/in/private");
+        fs.putContent("/in/large", "x");
+        done("xattr", "set", "/in", "user.metroon.import", "unfinished");
+
+        done("import", source, "/in");
+
+        assertThat(fs.stat("/in/private").mode()).isEqualTo(0700);
+        assertThat(fs.stat("/in/large").mode()).isEqualTo(0600);
+    }
+
     @Test
     void exportOfASnapshot_fetchesItsContent() {
-        fs.createDirectory("/d");
+        fs.createDirectories("/d/sub/gone");
         fs.putContent("/d/f", "then");
         done("snapshot", "create", "/d", "s");
         fs.putContent("/d/f", "now");
+        fs.delete("/d/sub/gone");
 
         done("export", "/d/.snapshot/s", target);
 
         assertThat(target.resolve("f")).hasContent("then");
+        assertThat(target.resolve("sub/gone")).isDirectory();
     }
 
     /** On a disk that ignores case, another entry of the same export takes the name in this way. */

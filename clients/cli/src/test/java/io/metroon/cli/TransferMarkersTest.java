@@ -203,8 +203,13 @@ class TransferMarkersTest {
 
         exportWithoutTheCLibrary(ExitCode.REFUSED, "exit 1");
         Files.delete(target.resolve("late"));
+        Path file = target.resolve("f");
+        byte[] content = Files.readAllBytes(file);
+        FileTime time = Files.getLastModifiedTime(file);
+        Files.setLastModifiedTime(Files.write(file, new byte[content.length]), time);
         exportWithoutTheCLibrary(ExitCode.DONE, "echo target/* target.u* >> synced");
 
+        assertThat(file).hasBinaryContent(content);
         assertThat(home.resolve("synced")).hasContent("target/f target/late target.unfinished");
     }
 

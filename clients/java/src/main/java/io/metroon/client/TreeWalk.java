@@ -28,6 +28,9 @@ public final class TreeWalk implements Iterator<Stat> {
     private int depth;
     private boolean loop;
 
+    /** Nodes before feature level 11 refuse them. */
+    private boolean takesAnchors = true;
+
     /** A walk of everything below a directory, without the directory itself. Refused if that is deleted before it is read. */
     public TreeWalk(MetroonClient client, Stat directory) {
         this(client.operations, directory, false);
@@ -40,7 +43,7 @@ public final class TreeWalk implements Iterator<Stat> {
 
     /**
      * Has the walk tell of each subdirectory that it can't list to its end, and go on with the next entry. That includes one that was
-     * deleted or moved meanwhile, whose entries a copy would lack.
+     * deleted, moved or replaced meanwhile, whose entries a copy would lack.
      */
     public void onUnlisted(BiConsumer<MetroonPath, RefusedException> refusals) {
         unlisted = refusals;
@@ -93,9 +96,15 @@ public final class TreeWalk implements Iterator<Stat> {
         Stat stat = level.next();
         loop = stat.isDirectory() && levels.stream().anyMatch(above -> above.directory.inode() == stat.inode());
         if (stat.isDirectory() && !loop) {
-            levels.add(new Level(stat, level.firstPage(stat.path()), true));
+            levels.add(new Level(stat, level.firstPage(stat), true));
         }
         return stat;
+    }
+
+    /** A copy gives the entries the rights of the directory that it has seen, so it must not get those of another with that name. */
+    private Pending<Page> listBelow(Stat subdirectory, Listing listing) {
+        MetroonPath path = subdirectory.path();
+        return operations.list(unlisted != null && takesAnchors ? path.ofInode(subdirectory.inode()) : path, listing);
     }
 
     /** One of the directories from the top to the current one. */
@@ -125,15 +134,15 @@ public final class TreeWalk implements Iterator<Stat> {
             while (ahead.hasNext() && firstPages.size() < AHEAD) {
                 Stat stat = ahead.next().stat();
                 if (stat.isDirectory()) {
-                    firstPages.put(stat.path(), operations.list(stat.path(), Listing.FIRST));
+                    firstPages.put(stat.path(), listBelow(stat, Listing.FIRST));
                 }
             }
             return entries().next().stat();
         }
 
-        Pending<Page> firstPage(MetroonPath child) {
-            Pending<Page> requested = firstPages.remove(child);
-            return requested == null ? operations.list(child, Listing.FIRST) : requested;
+        Pending<Page> firstPage(Stat child) {
+            Pending<Page> requested = firstPages.remove(child.path());
+            return requested == null ? listBelow(child, Listing.FIRST) : requested;
         }
 
         private Iterator<Entry> entries() {
@@ -144,22 +153,39 @@ public final class TreeWalk implements Iterator<Stat> {
         }
 
         private Page fetch(Listing listing) {
-            Pending<Page> requested = nextPage == null ? operations.list(directory.path(), listing) : nextPage;
+            Pending<Page> requested = nextPage == null ? list(listing) : nextPage;
             nextPage = null;
-            Page page = await(requested);
+            Page page = await(requested, listing);
             String cursor = page.cursor();
-            nextPage = cursor == null ? null : operations.list(directory.path(), listing.after(cursor));
+            nextPage = cursor == null ? null : list(listing.after(cursor));
             firstPages.clear();
             ahead = page.entries().iterator();
             return page;
         }
 
-        private Page await(Pending<Page> page) {
+        private Pending<Page> list(Listing listing) {
+            return emptyIfDeleted ? listBelow(directory, listing) : operations.list(directory.path(), listing);
+        }
+
+        private Page awaitOrRepeat(Pending<Page> page, Listing listing) {
             try {
                 return page.await();
             } catch (RefusedException refused) {
+                if (unlisted == null || !refused.is(ErrorCode.EINVAL)) {
+                    throw refused;
+                }
+                takesAnchors = false;
+                return list(listing).await();
+            }
+        }
+
+        private Page await(Pending<Page> page, Listing listing) {
+            try {
+                return awaitOrRepeat(page, listing);
+            } catch (RefusedException refused) {
                 // After an expired cursor, the iterator lists again.
-                if (emptyIfDeleted && unlisted != null && !refused.is(ErrorCode.ESTALE)) {
+                boolean expired = refused.is(ErrorCode.ESTALE) && listing.cursor() != null;
+                if (emptyIfDeleted && unlisted != null && !expired) {
                     unlisted.accept(directory.path(), refused);
                 } else if (!emptyIfDeleted || !(refused.isNotFound() || refused.is(ErrorCode.ENOTDIR))) {
                     throw refused;

@@ -207,10 +207,7 @@ public final class Versions {
         Result sum = new Result(0, 0, 0, 0, true);
         String cursor = "";
         do {
-            JsonNode step = OperationReply.of(
-                            operations.exchange(method, VERSIONS + path.encoded() + query + cursor, true))
-                    .orThrow()
-                    .json();
+            JsonNode step = step(method, VERSIONS + path.encoded() + query + cursor, sum);
             sum = new Result(
                     sum.restored + step.path("restored").asLong(),
                     sum.removed + step.path("removed").asLong(),
@@ -225,5 +222,22 @@ public final class Versions {
             cursor = next;
         } while (!cursor.isEmpty());
         return sum;
+    }
+
+    /** {@link UnavailableException} would say that nothing has changed. */
+    private JsonNode step(String method, String target, Result before) {
+        try {
+            return OperationReply.of(operations.exchange(method, target, true))
+                    .orThrow()
+                    .json();
+        } catch (UnavailableException unavailable) {
+            if (before.restored + before.removed == 0) {
+                throw unavailable;
+            }
+            throw new OutcomeUnknownException(
+                    "",
+                    "only a part is done, with " + before.restored + " restored and " + before.removed + " removed: "
+                            + unavailable.getMessage());
+        }
     }
 }

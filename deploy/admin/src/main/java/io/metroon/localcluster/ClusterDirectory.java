@@ -37,7 +37,7 @@ public record ClusterDirectory(Path path) {
     /** What commands and recipes of any release put here besides the nodes and the lock, and what they leave of it when killed. */
     private static final Pattern OTHERS = Pattern.compile("cluster\\.json(\\.new|\\.tmp)?|certs|\\.curlrc"
             + "|root\\.token|archive-location|s3-port|s3\\.key"
-            + "|\\.(root\\.token|archive-location|s3-port|s3\\.key)\\.unfinished-\\d+");
+            + "|\\.(root\\.token|archive-location|s3-port|s3\\.key)\\.unfinished-[\\d-]+");
 
     private static final int NAMES_SHOWN = 5;
     private static final Map<Path, ReentrantLock> LOCKS = new ConcurrentHashMap<>();

@@ -20,13 +20,15 @@ import java.util.HexFormat;
 import java.util.Iterator;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * A file or directory that is created under a temporary name next to its target and renamed when it is complete, so
- * that a failure never leaves a part under the target's name. The temporary name ends with the process id. What a
- * killed process left is deleted by the next one that creates the same target.
+ * that a failure never leaves a part under the target's name. The temporary name has the process id, so that what a
+ * killed process left is deleted by the next one that creates the same target. It ends with a random number: processes in two containers
+ * can have the same id, and one must not rename the other's part.
  */
 public final class Unfinished implements AutoCloseable {
     private static final int NAME_BYTES_MAX = 200;
@@ -60,14 +62,18 @@ public final class Unfinished implements AutoCloseable {
         String prefix = "." + label + ".unfinished-";
         long self = ProcessHandle.current().pid();
         sweep(parent, prefix, self);
-        return new Unfinished(absolute, parent.resolve(prefix + self));
+        return new Unfinished(
+                absolute,
+                parent.resolve(prefix + self + "-" + ThreadLocalRandom.current().nextInt(Integer.MAX_VALUE)));
     }
 
     private static void sweep(Path parent, String prefix, long self) throws IOException {
         try (DirectoryStream<Path> left = Files.newDirectoryStream(
                 parent, entry -> String.valueOf(entry.getFileName()).startsWith(prefix))) {
             for (Path entry : left) {
-                String pid = String.valueOf(entry.getFileName()).substring(prefix.length());
+                String pid = String.valueOf(entry.getFileName())
+                        .substring(prefix.length())
+                        .replaceFirst("-[0-9]+$", "");
                 if (pid.matches("[0-9]{1,9}") && (Long.parseLong(pid) == self || !isAlive(Long.parseLong(pid)))) {
                     LocalTrees.delete(entry);
                 }

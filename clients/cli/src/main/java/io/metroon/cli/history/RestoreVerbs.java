@@ -142,6 +142,9 @@ final class RestoreVerbs {
             name = "purge",
             description = {"Remove old versions for good.", "The exit code is 1 if some were skipped."})
     static final class Purge extends ByTimeOrId {
+        /** This machine's clock may be behind the cluster's. */
+        private static final Instant AFTER_ALL = Instant.parse("2200-01-01T00:00:00Z");
+
         @Option(
                 names = "--before",
                 paramLabel = "TIME",
@@ -156,7 +159,7 @@ final class RestoreVerbs {
             Versions.Result done = with(
                     "--before",
                     before,
-                    time -> versions.purge(path, time, bypass),
+                    time -> versions.purge(path, isAll() ? AFTER_ALL : time, bypass),
                     one -> versions.purge(path, one, bypass));
             print.json(json -> json.put("removed", done.removed()).put("skipped", done.skipped()));
             print.line("Versions: " + done.removed() + " removed"
@@ -164,6 +167,10 @@ final class RestoreVerbs {
                             ? ""
                             : ", " + done.skipped() + " skipped since they are locked or another user's"));
             return done.skipped() == 0 ? ExitCode.DONE : ExitCode.REFUSED;
+        }
+
+        private boolean isAll() {
+            return before != null && before.matches("0+[a-z]");
         }
     }
 }

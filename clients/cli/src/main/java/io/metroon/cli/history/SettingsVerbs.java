@@ -2,10 +2,12 @@ package io.metroon.cli.history;
 
 import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.Durations;
+import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.ExitCode;
 import io.metroon.cli.console.Output;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
+import io.metroon.client.UnavailableException;
 import io.metroon.client.Versions;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +33,10 @@ final class SettingsVerbs {
 
         @Override
         int run(Versions versions) {
+            return show(versions);
+        }
+
+        private int show(Versions versions) {
             Versions.Status status = versions.status(directory);
             print.json(json -> {
                 json.put("state", word(status.state()));
@@ -59,6 +65,16 @@ final class SettingsVerbs {
                                 .orElse(""));
             }
             return ExitCode.DONE;
+        }
+
+        /** Changes the settings, and shows them. */
+        int set(Versions versions, Versions.Settings settings) {
+            versions.set(directory, settings);
+            try {
+                return show(versions);
+            } catch (UnavailableException unavailable) {
+                throw ErrorReporter.afterChanges("the settings are changed, but can't be shown", unavailable);
+            }
         }
 
         private static String rules(Versions.Status status) {
@@ -107,9 +123,7 @@ final class SettingsVerbs {
             settings = keep == null ? settings : settings.keep(Durations.parse(spec, "--for", keep));
             settings = count == null ? settings : settings.keep(count);
             Versions.LockMode mode = governance ? Versions.LockMode.GOVERNANCE : Versions.LockMode.COMPLIANCE;
-            versions.set(
-                    directory, lock == null ? settings : settings.lock(Durations.parse(spec, "--lock", lock), mode));
-            return super.run(versions);
+            return set(versions, lock == null ? settings : settings.lock(Durations.parse(spec, "--lock", lock), mode));
         }
     }
 
@@ -118,8 +132,7 @@ final class SettingsVerbs {
     static final class Suspend extends Status {
         @Override
         int run(Versions versions) {
-            versions.set(directory, Versions.Settings.of(Versions.State.SUSPENDED));
-            return super.run(versions);
+            return set(versions, Versions.Settings.of(Versions.State.SUSPENDED));
         }
     }
 
@@ -138,8 +151,7 @@ final class SettingsVerbs {
                         "this removes " + now.versions()
                                 + " versions for good: add --purge, or use \"versions suspend\"");
             }
-            versions.set(directory, Versions.Settings.of(Versions.State.OFF));
-            return super.run(versions);
+            return set(versions, Versions.Settings.of(Versions.State.OFF));
         }
     }
 }

@@ -3,12 +3,14 @@ package io.metroon.cli.snapshot;
 import io.metroon.cli.console.ByteSize;
 import io.metroon.cli.console.ClusterOptions;
 import io.metroon.cli.console.Durations;
+import io.metroon.cli.console.ErrorReporter;
 import io.metroon.cli.console.Output;
 import io.metroon.client.MetroonClient;
 import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.Snapshots;
 import io.metroon.client.Snapshots.Snapshot;
+import io.metroon.client.UnavailableException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -125,7 +127,11 @@ public final class SnapshotVerb implements Runnable {
                     return snapshots.create(directory, name, held);
                 }
                 Snapshot unnamed = snapshots.create(directory);
-                return held ? snapshots.hold(directory, unnamed.name(), true) : unnamed;
+                try {
+                    return held ? snapshots.hold(directory, unnamed.name(), true) : unnamed;
+                } catch (UnavailableException unavailable) {
+                    throw ErrorReporter.afterChanges("the snapshot " + unnamed.name() + " is not held", unavailable);
+                }
             });
             show("", taken);
         }

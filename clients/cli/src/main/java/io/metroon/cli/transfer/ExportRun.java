@@ -347,11 +347,12 @@ final class ExportRun implements AutoCloseable {
                 .thenRun(places::release);
     }
 
-    private void close(OutputStream out) {
+    /** A file whose close fails must not get its mtime, or the next run would keep it. */
+    private static void close(OutputStream out) {
         try {
             out.close();
         } catch (IOException unwritable) {
-            fail(unwritable);
+            throw new UncheckedIOException(unwritable);
         }
     }
 

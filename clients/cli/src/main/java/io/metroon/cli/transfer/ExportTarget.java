@@ -232,12 +232,24 @@ final class ExportTarget implements AutoCloseable {
         Files.delete(nextTo(parent, name, ".absent"));
     }
 
-    /** Puts what was exported on disk. */
+    /** Puts what was exported on disk. The system reports lost pages only once, so after a failure the next run must copy all files again. */
     void sync() throws IOException {
-        if (LibC.missing().isEmpty()) {
-            LibC.syncFileSystem(path());
-        } else {
-            runSync();
+        try {
+            if (LibC.missing().isEmpty()) {
+                LibC.syncFileSystem(path());
+            } else {
+                runSync();
+            }
+        } catch (IOException lost) {
+            // In place, which needs no room. The marker then names no source.
+            try (FileChannel marker = FileChannel.open(
+                    nextTo(parent, name, ".unfinished"), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+                Channels.newOutputStream(marker).write("redo".getBytes(StandardCharsets.US_ASCII));
+                marker.force(true);
+            } catch (IOException unmarked) {
+                lost.addSuppressed(unmarked);
+            }
+            throw lost;
         }
         force(nextTo(parent, name, ".absent"));
     }

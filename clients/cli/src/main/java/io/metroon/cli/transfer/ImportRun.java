@@ -229,7 +229,17 @@ public final class ImportRun {
         } catch (IOException | DirectoryIteratorException unreadable) {
             tally.fail(ErrorReporter.sentence(unreadable));
         }
-        there.values().forEach(stat -> tally.leaveOver(stat.path().toString()));
+        there.values().forEach(this::leaveOver);
+    }
+
+    /** The earlier run may have ended before it set the mode of this entry, or of those below it. Hard links are made later than that. */
+    private void leaveOver(Stat stat) {
+        tally.leaveOver(stat.path().toString());
+        boolean mayBeUnfinished = stat.isDirectory() || (stat.type() == EntryType.FILE && stat.nlink() <= 1);
+        if (mayBeUnfinished && (stat.mode() & ~OWNER_ONLY) != 0) {
+            Attributes closed = Attributes.NONE.mode(stat.mode() & OWNER_ONLY);
+            pipeline.add(new Operation.SetAttributes(stat.path(), false, closed, Precondition.NONE), 0);
+        }
     }
 
     private Map<Octets, Stat> alreadyThere(MetroonPath path) {

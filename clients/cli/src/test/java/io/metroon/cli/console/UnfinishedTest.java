@@ -39,6 +39,22 @@ class UnfinishedTest {
         }
     }
 
+    /** As in two containers on one volume. */
+    @Test
+    void thePartOfAnotherProcessWithTheSameId_neverBecomesTheTarget() throws IOException {
+        Path file = Files.writeString(directory.resolve("f"), "before");
+
+        assertThatThrownBy(() -> Unfinished.file(
+                        file,
+                        false,
+                        out -> Files.writeString(Unfinished.nextTo(file).path(), "a part")))
+                .isInstanceOf(IOException.class);
+
+        assertThat(file).hasContent("before");
+        Unfinished.file(file, false, out -> out.write('x'));
+        assertThat(directory.toFile().list()).containsExactly("f");
+    }
+
     @Test
     void failedWrite_keepsTheOldFile() throws IOException {
         Path file = Files.writeString(directory.resolve("f"), "before");
@@ -77,9 +93,12 @@ class UnfinishedTest {
         }
         Files.setAttribute(file, "unix:mode", 0440);
         Map<String, Object> before = Files.readAttributes(file, "unix:uid,gid,mode");
-        Path part = directory.resolve(".f.unfinished-" + ProcessHandle.current().pid());
 
         Unfinished.file(file, false, out -> {
+            Path part = directory
+                    .toFile()
+                    .listFiles((unused, name) -> name.startsWith(".f."))[0]
+                    .toPath();
             assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(part)))
                     .isEqualTo("rw-------");
             out.write('x');
