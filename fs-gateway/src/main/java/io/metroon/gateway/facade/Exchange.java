@@ -626,10 +626,7 @@ public final class Exchange {
     }
 
     private IdempotencyKey keyOf(byte[] body) {
-        // Nodes of earlier levels leave the range out, and a retry may go to one of them.
-        String range = headers().get(HttpHeaders.CONTENT_RANGE);
-        String part = range == null || !has(Feature.COMPLETE_REPLAYS) ? "" : '\n' + range;
-        byte[] target = RequestHeaders.bytes(method().name() + '\n' + request.uri() + part);
+        byte[] target = RequestHeaders.bytes(method().name() + '\n' + request.uri());
         String key = String.join(",", headers().getAll(HeaderNames.IDEMPOTENCY_KEY));
         return RequestHeaders.idempotencyKey(client(), key, target, body);
     }

@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.RunningGateway;
-import io.metroon.namespace.Command;
-import io.metroon.namespace.FeatureLevel;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.nio.charset.StandardCharsets;
@@ -152,23 +150,15 @@ final class DavTest {
     }
 
     @Test
-    void aKey_isNeitherForAnotherDestination_norForAnotherRange() {
-        metroon.service
-                .execute(new Command.RaiseLevel(FeatureLevel.NEWEST), null, Duration.ofSeconds(5))
-                .toCompletableFuture()
-                .join();
+    void aKey_isNotForAnotherDestinationOfAMove() {
         put("/log", "first");
         dav("MOVE", "/log", "Destination", "/dav/log.1", "Idempotency-Key", "move");
         put("/log", "second");
-        put("/log", "xx", "Content-Range", "bytes 0-1/*", "Idempotency-Key", "range");
 
-        assertThat(List.of(
-                        dav("MOVE", "/log", "Destination", "/dav/log.1", "Idempotency-Key", "move"),
-                        dav("MOVE", "/log", "Destination", "/dav/log.2", "Idempotency-Key", "move"),
-                        put("/log", "xx", "Content-Range", "bytes 0-1/*", "Idempotency-Key", "range"),
-                        put("/log", "xx", "Content-Range", "bytes 2-3/*", "Idempotency-Key", "range")))
-                .map(Answer::status)
-                .containsExactly(201, 422, 204, 422);
+        assertThat(List.of("/dav/log.1", "/dav/log.2"))
+                .map(to -> dav("MOVE", "/log", "Destination", to, "Idempotency-Key", "move")
+                        .status())
+                .containsExactly(201, 422);
     }
 
     @Test
