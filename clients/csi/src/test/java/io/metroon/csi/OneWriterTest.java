@@ -13,6 +13,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.csi.wire.Capability;
 import io.metroon.csi.wire.Capability.Mode;
 import io.metroon.csi.wire.Publish;
+import io.metroon.csi.wire.Stage;
 import io.metroon.csi.wire.VolumeAt;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.fuse.keeper.Keeper;
@@ -23,6 +24,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
@@ -57,6 +59,7 @@ class OneWriterTest {
         final Clients clients;
         Mounts mounts;
         NodeService node;
+        Map<String, String> context = Map.of();
 
         Machine(String name, Clients clients, Duration wait) throws Exception {
             this.clients = clients;
@@ -81,8 +84,8 @@ class OneWriterTest {
                     .setVolumeId("v")
                     .setStagingTargetPath(at("staged").getPath())
                     .setTargetPath(at(pod).getPath())
-                    .setVolumeCapability(Driver.shared(options)
-                            .setAccessMode(Capability.Access.newBuilder().setMode(mode)))
+                    .setVolumeCapability(capability(mode, options))
+                    .putAllVolumeContext(context)
                     .build());
         }
 
@@ -122,6 +125,11 @@ class OneWriterTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> driver.mountTokens().isEmpty());
     }
 
+    private static Capability.Builder capability(Mode mode, String... options) {
+        return Driver.shared(options)
+                .setAccessMode(Capability.Access.newBuilder().setMode(mode));
+    }
+
     private Process shell(String commands) throws IOException {
         return new ProcessBuilder("sh", "-c", commands).directory(work.toFile()).start();
     }
@@ -150,6 +158,30 @@ class OneWriterTest {
         a.leave();
         b.publish("pod", Mode.SINGLE_NODE_WRITER);
         assertThat(shell("touch b/pod/f && ! touch b/second/g").waitFor()).isZero();
+    }
+
+    @Test
+    void aClaimThatBeginsWithReadOnlyMany_isStagedEverywhere_andWrittenOnOneWorker() throws Exception {
+        Machine a = new Machine("a");
+        Machine b = new Machine("b");
+        for (Machine machine : machines) {
+            machine.context = Map.of(Access.ONE_WRITER, "true");
+            machine.node.stage(Stage.newBuilder()
+                    .setVolumeId("v")
+                    .setStagingTargetPath(machine.at("staged").getPath())
+                    .setVolumeCapability(capability(Mode.MULTI_NODE_READER_ONLY))
+                    .putAllVolumeContext(machine.context)
+                    .build());
+        }
+
+        a.publish("pod", Mode.MULTI_NODE_READER_ONLY);
+        b.publish("second", Mode.MULTI_NODE_READER_ONLY, "ro");
+
+        assertFails(
+                GrpcStatus.FAILED_PRECONDITION,
+                "on the worker a:",
+                () -> b.publish("pod", Mode.MULTI_NODE_READER_ONLY));
+        assertThat(shell("touch a/pod/f && ! touch b/second/g").waitFor()).isZero();
     }
 
     @Test
