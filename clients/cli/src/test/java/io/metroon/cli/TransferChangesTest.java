@@ -263,6 +263,27 @@ class TransferChangesTest {
         assertThat(target.resolve("sub")).isEmptyDirectory();
     }
 
+    /** With the mode 0600 the directory is listed only after its change. */
+    @ParameterizedTest
+    @CsvSource({"0755, /d/sub?list", "0755, /v1/batch", "0600, /v1/batch"})
+    void aRecursiveChmod_changesNoOtherDirectoryThanItHasSeen(String mode, String held) throws Exception {
+        fs.createDirectories("/d/sub");
+        fs.putContent("/d/sub/f", "");
+        fs.createDirectory("/private");
+        fs.putContent("/private/f", "secret");
+        done("chmod", mode, "/d/sub");
+        done("chmod", "-R", "0700", "/private");
+        Change replace = () -> {
+            fs.rename("/d/sub", "/away");
+            fs.rename("/private", "/d/sub");
+        };
+
+        failsAfter(replace, held, "chmod", "-R", "0777", "/d");
+
+        assertThat(fs.stat("/d/sub").mode()).isEqualTo(0700);
+        assertThat(fs.stat("/d/sub/f").mode()).isEqualTo(0700);
+    }
+
     @Test
     void export_listsWithoutAnchors_atANodeThatRefusesThem() throws IOException {
         fs.createDirectories("/d/a");

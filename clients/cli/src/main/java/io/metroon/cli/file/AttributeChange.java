@@ -9,9 +9,12 @@ import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.Stat;
 import io.metroon.client.TreeWalk;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Changes attributes of entries, and of everything below them if asked to, in batches. */
 final class AttributeChange {
@@ -24,6 +27,7 @@ final class AttributeChange {
     private final Steps steps;
     private final Function<Stat, Attributes> change;
     private final List<Operation> batch = new ArrayList<>();
+    private @Nullable Boolean anchors;
 
     /**
      * A change of one or more entries.
@@ -48,29 +52,47 @@ final class AttributeChange {
 
     private void argument(MetroonPath path, boolean recursive) {
         Stat stat = client.blocking().stat(path);
-        add(stat, true);
+        add(stat, stat.path(), true);
         if (recursive && stat.isDirectory()) {
             below(stat);
         }
     }
 
-    /** Skips symlinks, like the Unix commands. */
+    /** Skips symlinks, like the Unix commands. Each path is tied to the directory that the walk has seen, since another may take its name. */
     private void below(Stat directory) {
         if (opens(directory)) {
             flush();
         }
         TreeWalk walk = new TreeWalk(client, directory);
         walk.onUnlisted((unlisted, refusal) -> steps.refused(refusal));
+        Deque<MetroonPath> open = new ArrayDeque<>(List.of(directory.path()));
         while (walk.hasNext()) {
             Stat stat = walk.next();
+            while (open.size() > walk.depth()) {
+                open.pop();
+            }
+            MetroonPath path = open.element().resolve(stat.path().name());
+            if (stat.isDirectory()) {
+                path = takesAnchors() ? path.ofInode(stat.inode()) : path;
+                open.push(path);
+            }
             if (!stat.isSymlink()) {
-                add(stat, false);
+                add(stat, path, false);
             }
             if (stat.isDirectory() && !walk.isLoop() && opens(stat)) {
                 walk.skip(); // the walk has asked for its entries before the change
-                steps.attempt(() -> below(stat));
+                Stat tied = stat.with(path, Attributes.NONE, stat.ctime(), stat.nlink(), stat.holeBytes());
+                steps.attempt(() -> below(tied));
             }
         }
+    }
+
+    /** Nodes list "anchors" also at a feature level that refuses them. */
+    private boolean takesAnchors() {
+        if (anchors == null) {
+            anchors = client.blocking().features().contains("anchor-rights");
+        }
+        return anchors;
     }
 
     /** Whether the change gives the owner of a directory a right that is needed to reach its entries. */
@@ -79,8 +101,8 @@ final class AttributeChange {
         return mode != null && (mode & ~directory.mode() & SEARCHABLE) != 0;
     }
 
-    private void add(Stat stat, boolean follow) {
-        batch.add(new Operation.SetAttributes(stat.path(), follow, change.apply(stat), Precondition.NONE));
+    private void add(Stat stat, MetroonPath path, boolean follow) {
+        batch.add(new Operation.SetAttributes(path, follow, change.apply(stat), Precondition.NONE));
         if (batch.size() == BATCH) {
             flush();
         }

@@ -148,7 +148,8 @@ final class RestoreVerbs {
         @Option(
                 names = "--before",
                 paramLabel = "TIME",
-                description = "Those replaced or deleted by then, such as 30d ago; 0s for all.")
+                description =
+                        "Those replaced or deleted by then, such as 30d ago; 0s for all, also those made while it runs.")
         private @Nullable String before;
 
         @Option(names = "--bypass-governance", description = "Also those with such a lock.")
