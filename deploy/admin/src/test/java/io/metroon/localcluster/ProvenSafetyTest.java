@@ -270,6 +270,45 @@ class ProvenSafetyTest {
     }
 
     @Test
+    void oneOfTwoDisksThatFailsDuringTheCount_voidsIt() throws IOException {
+        cluster = new OperatedCluster(temporary, 3, SETTINGS, true);
+        files = new AcknowledgedFiles(cluster);
+        write();
+        Relay count = holdCount(3);
+
+        Path unused = new FaultyDisk(cluster.disks(2).get(0)).unmount();
+        count.release();
+
+        assertThat(rehearse(1, 3)).startsWith("409").contains("a disk of node 2 has failed meanwhile");
+    }
+
+    @Test
+    void aNodeThatIsCutOff_callsNoDiskSpare() throws IOException {
+        start(5);
+        write();
+        soon().until(() -> cluster.status().path("disksMayBeLost").asInt() == 2);
+
+        cluster.must(5, "POST", "/v1/cluster/cut", "{\"seconds\":60}");
+
+        JsonNode seen = soon().until(
+                        () -> cluster.must(5, "GET", "/v1/cluster", "").json(),
+                        status ->
+                                !OperatedCluster.member(status, 5).path("ready").asBoolean()
+                                        && IntStream.rangeClosed(1, 4)
+                                                .allMatch(node -> OperatedCluster.member(status, node)
+                                                        .path("ready")
+                                                        .asBoolean()));
+        assertThat(seen.path("disksMayBeLost").asInt(-1)).isZero();
+    }
+
+    @Test
+    void aDryRun_doesNotLetTheOnlyVoterLeave() throws IOException {
+        start(1);
+
+        assertThat(rehearse(1, 1)).startsWith("409").contains("the only voter");
+    }
+
+    @Test
     void aFullVoter_keepsASoundOneFromLeaving_butNotALostOne() throws IOException {
         start(3);
         cluster.fill(3, SETTINGS);

@@ -5,6 +5,7 @@ import io.metroon.consensus.epoch.AdminOutcome.Verdict;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.consensus.epoch.MembershipChange;
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.ServiceException;
 import io.metroon.node.damage.Pages;
@@ -77,8 +78,11 @@ public class ClusterAdmin {
                         failure -> CompletableFuture.failedFuture(ReplicatedNamespace.translate(failure)));
     }
 
-    /** Only runs a check. */
-    CompletableFuture<AdminOutcome> rehearse(Check check, Duration timeout) {
+    /** Only runs the check of a departure. That passes the last voter, whom consensus would refuse. */
+    CompletableFuture<AdminOutcome> rehearse(int node, Check check, Duration timeout) {
+        if (epoch().members().stream().noneMatch(member -> member.isVoter() && member.node() != node)) {
+            return CompletableFuture.failedFuture(HttpErrors.busy("node " + node + " is the only voter"));
+        }
         return new Request(
                         OptionalLong.empty(),
                         timeout,

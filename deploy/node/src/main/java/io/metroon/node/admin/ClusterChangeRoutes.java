@@ -119,7 +119,7 @@ final class ClusterChangeRoutes {
                         false));
         ClusterAdmin.Check check = change instanceof MembershipChange.SetRole ? admin.ifVoter(node, leaving) : leaving;
         return parameters.flag(DRY_RUN, false)
-                ? call.here(admin.rehearse(check, call.timeout())).map(this::done)
+                ? call.here(admin.rehearse(node, check, call.timeout())).map(this::done)
                 : change(call, change, check, onlyIn(parameters), ofMember(node));
     }
 

@@ -166,6 +166,12 @@ public final class DepartureGuard {
                     .map(Departure::noQuorum)
                     .orElse(found);
         }
+        if (found.noQuorum().isEmpty() && content.isOnDisks()) {
+            // After the probes. A node with a further disk can still write, but has lost chunks that were counted.
+            found = copies().lostDiskSince(copies, leaving)
+                    .map(node -> Departure.uncounted("a disk of node " + node + " has failed meanwhile"))
+                    .orElse(found);
+        }
         Optional<String> byReports = Optional.empty();
         if (!anyLoss && found.noQuorum().isEmpty() && !content.isOnDisks()) {
             // While chunks move to a bucket, any disk may have the only copy of one.

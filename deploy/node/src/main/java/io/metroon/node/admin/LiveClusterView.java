@@ -362,8 +362,14 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                 namespace.retained(),
                 namespace.featureLevel(),
                 namespace.isUpgradeHeld(),
-                lines.size() == epoch.members().size()
-                        ? new Copies(lines).disksMayBeLost(quorums, epoch.startsAfter())
-                        : null);
+                lines.size() == epoch.members().size() ? disksMayBeLost(epoch, quorums, lines) : null);
+    }
+
+    /** A node that is not ready may have missed a change of the voters or their quorums. */
+    private Long disksMayBeLost(EpochConfig epoch, ClusterStatus.Quorums quorums, List<ClusterStatus.Node> lines) {
+        Copies copies = new Copies(lines);
+        return copies.member(config.node()).filter(ClusterStatus.Node::ready).isPresent()
+                ? copies.disksMayBeLost(quorums, epoch.startsAfter())
+                : 0L;
     }
 }

@@ -70,6 +70,24 @@ public record Copies(List<ClusterStatus.Node> members) {
                 .toList());
     }
 
+    /** The number of a member, other than the leaving one, with a failed disk that had not failed in an earlier status. */
+    public Optional<Integer> lostDiskSince(Copies earlier, int leaving) {
+        return members().stream()
+                .filter(now -> now.number() != leaving)
+                .filter(now -> earlier.member(now.number())
+                        .filter(then -> then.answers() && !failedDisks(then).containsAll(failedDisks(now)))
+                        .isPresent())
+                .map(ClusterStatus.Node::number)
+                .findFirst();
+    }
+
+    private static List<String> failedDisks(ClusterStatus.Node node) {
+        return node.disks().stream()
+                .filter(disk -> disk.state() == DiskStatus.State.FAILED)
+                .map(DiskStatus::path)
+                .toList();
+    }
+
     /** Whether consensus refuses the departure anyway: of a stranger, or of the last voter. */
     public boolean cannotLeave(int number) {
         return member(number).isEmpty() || without(number).voters().isEmpty();
