@@ -265,8 +265,14 @@ class TransferChangesTest {
 
     /** With the mode 0600 the directory is listed only after its change. */
     @ParameterizedTest
-    @CsvSource({"0755, /d/sub?list", "0755, /v1/batch", "0600, /v1/batch"})
-    void aRecursiveChmod_changesNoOtherDirectoryThanItHasSeen(String mode, String held) throws Exception {
+    @CsvSource({
+        "/d, 0755, /d/sub?list",
+        "/d, 0755, /v1/batch",
+        "/d, 0600, /v1/batch",
+        "/d/sub, 0755, /d/sub?list",
+        "/d/sub, 0755, /v1/batch"
+    })
+    void aRecursiveChmod_changesNoOtherDirectoryThanItHasSeen(String top, String mode, String held) throws Exception {
         fs.createDirectories("/d/sub");
         fs.putContent("/d/sub/f", "");
         fs.createDirectory("/private");
@@ -278,10 +284,28 @@ class TransferChangesTest {
             fs.rename("/private", "/d/sub");
         };
 
-        failsAfter(replace, held, "chmod", "-R", "0777", "/d");
+        failsAfter(replace, held, "chmod", "-R", "0777", top);
 
         assertThat(fs.stat("/d/sub").mode()).isEqualTo(0700);
         assertThat(fs.stat("/d/sub/f").mode()).isEqualTo(0700);
+    }
+
+    @Test
+    void aRecursiveChmod_givesNoFileTheModeOfTheOneThatItHasReplaced() throws Exception {
+        fs.createDirectory("/d");
+        fs.createSymlink("/link", "/d");
+        fs.putContent("/d/f", "");
+        fs.putContent("/private", "secret");
+        done("chmod", "0600", "/private");
+        Change replace = () -> {
+            fs.delete("/d/f");
+            fs.rename("/private", "/d/f");
+        };
+
+        failsAfter(replace, "/v1/batch", "chmod", "-R", "g+w", "/link");
+
+        assertThat(fs.stat("/d").mode()).isEqualTo(0775);
+        assertThat(fs.stat("/d/f").mode()).isEqualTo(0600);
     }
 
     @Test

@@ -9,9 +9,7 @@ import io.metroon.client.Outcome;
 import io.metroon.client.Precondition;
 import io.metroon.client.Stat;
 import io.metroon.client.TreeWalk;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,40 +49,46 @@ final class AttributeChange {
     }
 
     private void argument(MetroonPath path, boolean recursive) {
-        Stat stat = client.blocking().stat(path);
-        add(stat, stat.path(), true);
+        Stat stat = client.blocking().stat(path, !recursive);
+        if (recursive) {
+            // An anchor follows no symlink.
+            stat = stat.isSymlink() ? client.blocking().stat(path) : tied(stat);
+        }
+        add(stat, true);
         if (recursive && stat.isDirectory()) {
             below(stat);
         }
     }
 
-    /** Skips symlinks, like the Unix commands. Each path is tied to the directory that the walk has seen, since another may take its name. */
+    /** Skips symlinks, like the Unix commands. */
     private void below(Stat directory) {
         if (opens(directory)) {
             flush();
         }
         TreeWalk walk = new TreeWalk(client, directory);
         walk.onUnlisted((unlisted, refusal) -> steps.refused(refusal));
-        Deque<MetroonPath> open = new ArrayDeque<>(List.of(directory.path()));
         while (walk.hasNext()) {
-            Stat stat = walk.next();
-            while (open.size() > walk.depth()) {
-                open.pop();
-            }
-            MetroonPath path = open.element().resolve(stat.path().name());
-            if (stat.isDirectory()) {
-                path = takesAnchors() ? path.ofInode(stat.inode()) : path;
-                open.push(path);
-            }
+            Stat stat = tied(walk.next());
             if (!stat.isSymlink()) {
-                add(stat, path, false);
+                add(stat, false);
             }
             if (stat.isDirectory() && !walk.isLoop() && opens(stat)) {
                 walk.skip(); // the walk has asked for its entries before the change
-                Stat tied = stat.with(path, Attributes.NONE, stat.ctime(), stat.nlink(), stat.holeBytes());
-                steps.attempt(() -> below(tied));
+                steps.attempt(() -> below(stat));
             }
         }
+    }
+
+    /** With a path that leads only to this entry, since another may take its name before the change. */
+    private Stat tied(Stat stat) {
+        return takesAnchors()
+                ? stat.with(
+                        stat.path().ofInode(stat.inode()),
+                        Attributes.NONE,
+                        stat.ctime(),
+                        stat.nlink(),
+                        stat.holeBytes())
+                : stat;
     }
 
     /** Nodes list "anchors" also at a feature level that refuses them. */
@@ -101,8 +105,8 @@ final class AttributeChange {
         return mode != null && (mode & ~directory.mode() & SEARCHABLE) != 0;
     }
 
-    private void add(Stat stat, MetroonPath path, boolean follow) {
-        batch.add(new Operation.SetAttributes(path, follow, change.apply(stat), Precondition.NONE));
+    private void add(Stat stat, boolean follow) {
+        batch.add(new Operation.SetAttributes(stat.path(), follow, change.apply(stat), Precondition.NONE));
         if (batch.size() == BATCH) {
             flush();
         }
