@@ -283,6 +283,19 @@ class ProvenSafetyTest {
     }
 
     @Test
+    void aVoterThatStopsDuringTheCount_voidsIt_butNotTheNext() throws IOException {
+        start(5);
+        write();
+        Relay count = holdCount(2);
+
+        cluster.stop(4);
+        count.release();
+
+        assertThat(rehearse(1, 2)).startsWith("409").contains("node 4 stopped answering");
+        assertThat(rehearse(1, 2)).startsWith("200");
+    }
+
+    @Test
     void aNodeThatIsCutOff_callsNoDiskSpare() throws IOException {
         start(5);
         write();
@@ -302,10 +315,11 @@ class ProvenSafetyTest {
     }
 
     @Test
-    void aDryRun_doesNotLetTheOnlyVoterLeave() throws IOException {
+    void aDryRun_passesNeitherTheOnlyVoter_norAStranger() throws IOException {
         start(1);
 
         assertThat(rehearse(1, 1)).startsWith("409").contains("the only voter");
+        assertThat(rehearse(1, 33)).startsWith("404").contains("no member");
     }
 
     @Test

@@ -78,21 +78,31 @@ public class ClusterAdmin {
                         failure -> CompletableFuture.failedFuture(ReplicatedNamespace.translate(failure)));
     }
 
-    /** Only runs the check of a departure. That passes the last voter, whom consensus would refuse. */
+    /** Only runs the check of a departure. */
     CompletableFuture<AdminOutcome> rehearse(int node, Check check, Duration timeout) {
-        if (epoch().members().stream().noneMatch(member -> member.isVoter() && member.node() != node)) {
-            return CompletableFuture.failedFuture(HttpErrors.busy("node " + node + " is the only voter"));
-        }
         return new Request(
                         OptionalLong.empty(),
                         timeout,
                         left -> replica()
                                 .readIndex(left)
-                                .thenCompose(index -> check.require(Math.max(index, epoch().startsAfter()), left))
+                                .thenCompose(index -> {
+                                    requireAbleToLeave(node);
+                                    return check.require(Math.max(index, epoch().startsAfter()), left);
+                                })
                                 .thenApply(cost -> withCost(
                                         new AdminOutcome(Verdict.NOTHING_CHANGES, "the disks of the others allow it"),
                                         cost)))
                 .send();
+    }
+
+    /** The check of a departure passes these nodes, since consensus refuses them. */
+    private void requireAbleToLeave(int node) {
+        EpochConfig epoch = epoch();
+        if (epoch.member(node).isEmpty()) {
+            throw HttpErrors.absent("node " + node + " is no member");
+        } else if (epoch.voters().allMatch(voter -> voter.node() == node)) {
+            throw HttpErrors.busy("node " + node + " is the only voter");
+        }
     }
 
     private static AdminOutcome withCost(AdminOutcome outcome, String cost) {

@@ -167,9 +167,8 @@ public final class DepartureGuard {
                     .orElse(found);
         }
         if (found.noQuorum().isEmpty() && content.isOnDisks()) {
-            // After the probes. A node with a further disk can still write, but has lost chunks that were counted.
-            found = copies().lostDiskSince(copies, leaving)
-                    .map(node -> Departure.uncounted("a disk of node " + node + " has failed meanwhile"))
+            found = againstCount(copies, leaving, anyLoss ? 0 : RECHECK_NANOS)
+                    .map(Departure::uncounted)
                     .orElse(found);
         }
         Optional<String> byReports = Optional.empty();
@@ -185,6 +184,23 @@ public final class DepartureGuard {
             copies = copies();
         }
         return new Seen(found, copies, byReports, riskToLocks(leaving, found, copies, revision), System.nanoTime());
+    }
+
+    /**
+     * Why the count may no longer hold, after the last probes. A node with a further disk can still write, but may have lost chunks that were
+     * counted. So may a voter that has fallen silent.
+     */
+    private Optional<String> againstCount(Copies before, int leaving, long waitNanos) {
+        long began = System.nanoTime();
+        Copies now = copies();
+        while (now.silentSince(before, leaving).isPresent() && System.nanoTime() - began < waitNanos) {
+            LockSupport.parkNanos(POLL_NANOS);
+            now = copies();
+        }
+        Optional<String> silent = now.silentSince(before, leaving).map(node -> "node " + node + " stopped answering");
+        return now.lostDiskSince(before, leaving)
+                .map(node -> "a disk of node " + node + " has failed meanwhile")
+                .or(() -> silent);
     }
 
     /** How a departure could cost locked bytes; empty if it can't, or if the operator allows that. */

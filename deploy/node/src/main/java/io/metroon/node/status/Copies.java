@@ -81,6 +81,17 @@ public record Copies(List<ClusterStatus.Node> members) {
                 .findFirst();
     }
 
+    /** The number of a voter, other than the leaving one, that doesn't answer, and did in an earlier status. */
+    public Optional<Integer> silentSince(Copies earlier, int leaving) {
+        return voters().stream()
+                .filter(now -> now.number() != leaving && !now.answers())
+                .map(ClusterStatus.Node::number)
+                .filter(number -> earlier.member(number)
+                        .filter(ClusterStatus.Node::answers)
+                        .isPresent())
+                .findFirst();
+    }
+
     private static List<String> failedDisks(ClusterStatus.Node node) {
         return node.disks().stream()
                 .filter(disk -> disk.state() == DiskStatus.State.FAILED)
