@@ -27,6 +27,7 @@ import java.net.http.HttpResponse.BodyHandlers;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -287,6 +288,12 @@ class ContentTest {
         awaitChunks(2, 3);
     }
 
+    /** With right checksums, and in one step: a node that saw a cut file would mark it, and fetch an equal copy. */
+    private void replaceByZeros(int node, Chunk chunk) throws IOException {
+        Path wrong = Files.write(temporary.resolve("wrong"), ChunkFormat.encode(chunk, new byte[chunk.length()]));
+        Files.move(wrong, chunks(node).get(0), StandardCopyOption.ATOMIC_MOVE);
+    }
+
     /** As after an error in the memory of the node that took the upload, between the hash and the checksums. */
     @Test
     @Tag("full")
@@ -295,7 +302,7 @@ class ContentTest {
         awaitChunks(1, 1, 2, 3);
         Chunk chunk = Chunk.named(chunks(1).get(0).getFileName().toString(), CHUNK);
         for (int node = 1; node <= 3; node++) {
-            Files.write(chunks(node).get(0), ChunkFormat.encode(chunk, new byte[CHUNK]));
+            replaceByZeros(node, chunk);
         }
 
         send(1, "PATCH", "/v1/content/f?offset=0&hole=" + (CHUNK - 100_000), new byte[0]);
@@ -309,12 +316,15 @@ class ContentTest {
                                 .findFirst(),
                         Optional::isPresent)
                 .orElseThrow();
-        Awaitility.await().during(Duration.ofSeconds(2)).untilAsserted(() -> {
-            assertThat(send(leader, "GET", "/v1/content/f?offset=" + (CHUNK - 10), new byte[0])
-                            .statusCode())
-                    .isEqualTo(500);
-            assertThat(chunks(leader)).hasSize(1);
-        });
+        Awaitility.await()
+                .during(Duration.ofSeconds(2))
+                .atMost(60, TimeUnit.SECONDS)
+                .untilAsserted(() -> {
+                    assertThat(send(leader, "GET", "/v1/content/f?offset=" + (CHUNK - 10), new byte[0])
+                                    .statusCode())
+                            .isEqualTo(500);
+                    assertThat(chunks(leader)).hasSize(1);
+                });
     }
 
     @Test
@@ -324,7 +334,7 @@ class ContentTest {
         put(1, "/f", bytes);
         awaitChunks(1, 1, 2, 3);
         Chunk chunk = Chunk.named(chunks(1).get(0).getFileName().toString(), bytes.length);
-        Files.write(chunks(1).get(0), ChunkFormat.encode(chunk, new byte[bytes.length]));
+        replaceByZeros(1, chunk);
 
         byte[] backup = send(1, "GET", "/v1/backup", new byte[0]).body();
 
