@@ -112,7 +112,9 @@ public record ClusterPlan(Path directory) {
             throws IOException {
         Path home = Files.createDirectory(home(node));
         Path trusted = Files.copy(authority().certificate(), home.resolve("ca.crt"));
-        TlsFiles tls = new TlsFiles(home.resolve("node.crt"), home.resolve("node.key"), trusted);
+        Path list = authority().revoked();
+        Path revoked = Files.exists(list) ? Files.copy(list, home.resolve("revoked.crl")) : null;
+        TlsFiles tls = new TlsFiles(home.resolve("node.crt"), home.resolve("node.key"), trusted, revoked);
         NodeConfig config = new NodeConfig(node, DATA, members, 0, null, ContentSettings.DEFAULT, http, tls, false);
         String uri =
                 CertifiedNode.of(founding.cluster().cluster().toString(), node).toString();

@@ -3,6 +3,7 @@ package io.metroon.localcluster;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.metroon.certificates.Authority;
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.node.NodeExit;
 import io.metroon.node.NodeRun;
@@ -18,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +45,22 @@ class FirstStartTest {
 
     private static ClusterPlan plan() {
         return new ClusterPlan(made.resolve("plan"));
+    }
+
+    @Test
+    void aFurtherNode_refusesTheRevokedCertificates() throws Exception {
+        ClusterPlan plan = new ClusterPlan(machine.resolve("plan"));
+        plan.create(List.of("files-1.example"), 8420, EpochConfig.Engine.PAXOS, List.of(), SecretFile.draw());
+        Authority authority = new Authority(plan.directory());
+        authority.revoke(List.of("node-1/node"));
+
+        Path home = plan.directory().resolve("node-" + plan.add("files-2.example"));
+
+        assertThat(Objects.requireNonNull(
+                                NodeConfigFile.read(home.resolve("node.yaml")).tls())
+                        .revoked())
+                .hasParent(home)
+                .hasSameTextualContentAs(authority.revoked());
     }
 
     /** Copies the files of a node to its machine, with a data directory there. */

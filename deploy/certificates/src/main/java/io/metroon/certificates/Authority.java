@@ -5,6 +5,7 @@ import java.math.BigInteger;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.GeneralSecurityException;
@@ -19,6 +20,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
@@ -149,12 +151,36 @@ public record Authority(Path directory) {
         }
     }
 
-    /** Replaces a certificate and its key by new ones for the same names. */
+    /** Replaces a certificate and its key by new ones for the same names. Copies of the old one stay valid, so {@code NAME.former} keeps its number. */
     public Issued renew(String name, Life life) throws IOException {
+        X509Certificate old = Pem.certificate(directory.resolve(name + ".crt"));
+        Stream<BigInteger> numbers = Stream.concat(formerNumbers(name).stream(), Stream.of(old.getSerialNumber()));
+        Pem.replace(
+                former(name),
+                Files.write(
+                        directory.resolve(name + ".former.new"),
+                        numbers.distinct().map(number -> number.toString(16)).toList()));
         try {
-            return sign(name, Subject.of(Pem.certificate(directory.resolve(name + ".crt"))), life);
+            return sign(name, Subject.of(old), life);
         } catch (GeneralSecurityException e) {
             throw new IOException(e);
+        }
+    }
+
+    private Path former(String name) {
+        return directory.resolve(name + ".former");
+    }
+
+    private List<BigInteger> formerNumbers(String name) throws IOException {
+        try {
+            return Files.readAllLines(former(name)).stream()
+                    .filter(line -> !line.isBlank())
+                    .map(line -> new BigInteger(line.strip(), 16))
+                    .toList();
+        } catch (NoSuchFileException neverRenewed) {
+            return List.of();
+        } catch (NumberFormatException e) {
+            throw new IOException(former(name) + " must have a hexadecimal serial number on each line", e);
         }
     }
 
@@ -164,7 +190,7 @@ public record Authority(Path directory) {
     }
 
     /**
-     * Adds certificates to the list of revoked ones.
+     * Adds certificates to the list of revoked ones, with those that {@link #renew} has replaced by them.
      *
      * @param names of their files
      */
@@ -173,6 +199,7 @@ public record Authority(Path directory) {
         Set<BigInteger> numbers = new LinkedHashSet<>(Files.exists(revoked()) ? Pem.revoked(revoked()) : Set.of());
         for (String name : names) {
             numbers.add(Pem.certificate(directory.resolve(name + ".crt")).getSerialNumber());
+            numbers.addAll(formerNumbers(name));
         }
         try (Keytool keytool = Keytool.open()) {
             keytool.load(own, Pem.key(directory.resolve(OWN + ".key"), own));

@@ -74,6 +74,23 @@ class AuthorityTest {
         assertThat(Pem.revoked(authority.revoked())).containsExactlyInAnyOrder(number(first), number(second));
     }
 
+    @Test
+    void aRevocation_coversTheCertificatesBeforeRenewals_andNoLaterOne() throws Exception {
+        Authority authority = new Authority(parent.resolve("certs"));
+        Issued unused = authority.create(Life.OF_AUTHORITY);
+        List<BigInteger> all = List.of(
+                number(authority.issue("a", Subject.client("a"), Life.OF_CERTIFICATE)),
+                number(authority.renew("a", Life.OF_CERTIFICATE)),
+                number(authority.renew("a", Life.OF_CERTIFICATE)));
+
+        authority.revoke(List.of("a"));
+        Issued later = authority.renew("a", Life.OF_CERTIFICATE);
+
+        assertThat(Pem.revoked(authority.revoked()))
+                .containsExactlyInAnyOrderElementsOf(all)
+                .doesNotContain(number(later));
+    }
+
     private static BigInteger number(Issued issued) throws IOException {
         return Pem.certificate(issued.certificate()).getSerialNumber();
     }

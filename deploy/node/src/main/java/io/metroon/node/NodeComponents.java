@@ -6,6 +6,7 @@ import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.consensus.epoch.Member;
 import io.metroon.gateway.Gateway;
 import io.metroon.gateway.facade.Facade;
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.s3.S3Config;
 import io.metroon.gateway.server.GatewayConfig;
 import io.metroon.namespace.RevisionedReply;
@@ -82,6 +83,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -122,6 +124,7 @@ final class NodeComponents {
     private final ListedDisks listedDisks;
     private final ClusterAdmin admin = new ClusterAdmin();
     private final @Nullable NodeCertificates certificates;
+    private final PeerKeys keys;
     private final TcpPeerNetwork network;
     private final ThreadedEnvironment surroundings;
     private final NamespaceBackups backups;
@@ -153,8 +156,7 @@ final class NodeComponents {
         new EmptyDirectory(directory).markUsed();
         EpochConfig started = readdressed(meta.current());
         certificates = config.isHttps() ? NodeCertificates.of(vertx, config) : null;
-        PeerKeys keys =
-                new PeerKeys(config.node(), meta.identity().cluster().toString(), secret(directory), certificates);
+        keys = new PeerKeys(config.node(), meta.identity().cluster().toString(), secret(directory), certificates);
         s3 = NodeS3.of(
                 config, keys.secret(), startup.rootKey(), certificates == null ? Set.of() : certificates.hosts());
         PeerGuard guard = new PeerGuard(keys, System::nanoTime);
@@ -243,7 +245,7 @@ final class NodeComponents {
                                 identityProvider,
                                 session -> certificates == null
                                         ? Optional.empty()
-                                        : certificates.user(session, keys.cluster()))),
+                                        : user(certificates, session, keys.cluster()))),
                 service,
                 content.forGateway(),
                 view,
@@ -489,6 +491,15 @@ final class NodeComponents {
         return alarms;
     }
 
+    /** A connection whose certificate has lapsed is closed within seconds. Its client may have a renewed one, and wouldn't try that after 401. */
+    private static Optional<String> user(NodeCertificates certificates, SSLSession session, String cluster) {
+        Optional<String> user = certificates.user(session, cluster);
+        if (user.isEmpty() && certificates.hasLapsed(session)) {
+            throw HttpErrors.notReady("the certificate of this connection has run out: connect again");
+        }
+        return user;
+    }
+
     private void renew(NodeCertificates renewed) {
         // Each time: certificates also run out, and a handshake may have begun before the files changed.
         gateway.closeConnections(renewed::hasLapsed);
@@ -496,12 +507,14 @@ final class NodeComponents {
             // A disk that hangs would take one worker after the other.
             return;
         }
-        reloaded = vertx.executeBlocking(renewed::reload, false).onSuccess(changed -> {
-            if (changed) {
-                Future.join(gateway.renew(renewed.forClients()), network.renewCertificates())
-                        .onFailure(failure -> LOG.warn("some connections still use the old certificates", failure));
-            }
-        });
+        reloaded = vertx.executeBlocking(() -> renewed.reload(keys.cluster()), false)
+                .onSuccess(changed -> {
+                    if (changed) {
+                        Future.join(gateway.renew(renewed.forClients()), network.renewCertificates())
+                                .onFailure(failure ->
+                                        LOG.warn("some connections still use the old certificates", failure));
+                    }
+                });
     }
 
     private static void report(RecoveryFinding finding) {

@@ -70,8 +70,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -500,7 +502,7 @@ class EncryptedNodesTest {
     }
 
     @Test
-    void aWatch_endsWhenTheCertificateOfItsUserRunsOut(Vertx vertx) throws Exception {
+    void whenTheCertificateOfAUserRunsOut_watchesEnd_andRequestsMayBeRepeated(Vertx vertx) throws Exception {
         NodeConfig node = found(1).get(0);
         Subject root = Subject.client("root", new CertifiedUser(cluster(node).toString(), "root").toString());
         Authority.Issued own = authority.issue("user-root", root, Life.OF_CERTIFICATE);
@@ -512,8 +514,13 @@ class EncryptedNodesTest {
         io.vertx.core.http.HttpClient client = vertx.createHttpClient(showing(authority, own));
 
         Future<Void> watch = watch(client, node);
-        await().atMost(TIMEOUT).until(watch::isComplete);
+        Set<Integer> statuses = ConcurrentHashMap.newKeySet();
+        await().atMost(TIMEOUT).until(() -> {
+            statuses.add(status(client, node, "/v1/me"));
+            return watch.isComplete();
+        });
         assertThat(Instant.now()).isAfterOrEqualTo(end);
+        assertThat(statuses).contains(200).doesNotContain(401);
         client.close().await();
     }
 

@@ -10,7 +10,6 @@ import io.metroon.node.config.ListedDisks;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeDirectory;
 import io.metroon.node.config.NodeSettings;
-import io.metroon.node.config.TlsFiles;
 import io.metroon.node.peer.PeerKeys;
 import io.metroon.node.status.ClusterStatus;
 import io.metroon.node.status.ClusterView;
@@ -18,14 +17,11 @@ import io.metroon.node.status.ReadinessHold;
 import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.disk.RealDisk;
 import io.metroon.replica.log.MetaFile;
-import io.netty.util.NetUtil;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -184,15 +180,8 @@ public final class Startup {
 
     /** Otherwise the node would be ready, and its peers could store no chunk on it. */
     private void requireOwnHost(Vertx vertx) throws IOException {
-        TlsFiles given = config.http().tls();
-        String host = config.own().http().host().toLowerCase(Locale.ROOT);
-        if (given != null
-                && config.members().size() > 1
-                && NetUtil.createByteArrayFromIpAddressString(host) == null
-                && Collections.disjoint(
-                        NodeCertificates.of(vertx, config).hosts(), List.of(host, host.replaceFirst("[^.]+", "*")))) {
-            throw new IOException(
-                    given.certificate() + " is not valid for " + host + ", by which the other nodes reach this one");
+        if (config.http().tls() != null) {
+            NodeCertificates.of(vertx, config).requireOwnHost();
         }
     }
 

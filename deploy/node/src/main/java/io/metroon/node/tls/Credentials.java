@@ -1,6 +1,7 @@
 package io.metroon.node.tls;
 
 import io.metroon.node.config.TlsFiles;
+import io.metroon.replica.transport.CertifiedNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.KeyCertOptions;
@@ -28,10 +29,12 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
+import javax.net.ssl.X509TrustManager;
 
 /**
  * What {@link TlsFiles} contained at one moment. Checked and used as read, since the files may change in between.
@@ -67,6 +70,12 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
                 Pem.text(List.of(key)),
                 Pem.text(authority == null ? List.of() : Pem.read(authority, CERTIFICATE, NO_AUTHORITY)),
                 revoked == null ? Buffer.buffer() : revoked(revoked));
+    }
+
+    /** The same with the revocations that their file has now. */
+    Credentials withCurrentRevocations() throws IOException {
+        Path list = files.revoked();
+        return list == null ? this : new Credentials(files, certificate, key, authority, revoked(list));
     }
 
     /** Lists of revoked certificates are often binary, which Java reads as well. */
@@ -181,6 +190,27 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
         signature.initVerify(certificate.getPublicKey());
         signature.update(SAMPLE);
         return signature.verify(signed);
+    }
+
+    boolean names(CertifiedNode node) throws IOException {
+        return CertifiedNode.of(own()).equals(Optional.of(node));
+    }
+
+    /** Whether a node with the same authorities would accept the certificate now, revocations aside. */
+    boolean isTrusted(Vertx vertx) {
+        try {
+            X509Certificate[] chain = CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(certificate.getBytes()))
+                    .toArray(X509Certificate[]::new);
+            X509TrustManager trust = (X509TrustManager) new PemTrustOptions()
+                    .addCertValue(authority)
+                    .getTrustManagerFactory(vertx)
+                    .getTrustManagers()[0];
+            trust.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
+            return true;
+        } catch (Exception refused) {
+            return false;
+        }
     }
 
     /** The end of the certificate's life. */

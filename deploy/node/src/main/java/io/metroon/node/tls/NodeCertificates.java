@@ -2,7 +2,9 @@ package io.metroon.node.tls;
 
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.TlsFiles;
+import io.metroon.replica.transport.CertifiedNode;
 import io.metroon.replica.transport.PeerTls;
+import io.netty.util.NetUtil;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.ClientAuth;
 import io.vertx.core.net.ClientSSLOptions;
@@ -22,6 +24,7 @@ import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -160,40 +163,102 @@ public final class NodeCertificates implements PeerTls {
     }
 
     /**
-     * Reads the files again, and returns whether they hold others that can be used. Otherwise the present ones stay, and
-     * the log says why. Blocks.
+     * Reads the files again, and returns whether anything new is in use. If they can't be used, the present certificates stay and the log says
+     * why, but new revocations still count. Blocks.
+     *
+     * @param cluster the identity of this node's cluster
      */
-    public synchronized boolean reload() {
+    public synchronized boolean reload(String cluster) {
         try {
-            Contents contents = read();
-            if (contents.equals(new Contents(loaded.nodes, loaded.clients))) {
-                refusal = "";
-                return false;
-            }
-            Loaded found = load(contents);
-            UserCertificates named = users(found);
-            RevokedCertificates listed = new RevokedCertificates(trusted(found));
-            if (found.expiry.isBefore(Instant.now()) && found.expiry.isBefore(loaded.expiry)) {
-                throw new IOException("the new certificate ran out on " + day(found.expiry));
-            }
-            Set<String> names = found.clients.hosts();
-            hosts.addAll(names);
-            hosts.retainAll(names);
-            loaded = found;
-            toGateways = toGateways(found);
-            users = named;
-            revoked = listed;
+            boolean changed = use(read(), cluster);
             refusal = "";
-            LOG.info("new connections use new certificates, valid until {}", day(found.expiry));
-            return true;
+            return changed;
         } catch (IOException e) {
             String reason = String.valueOf(e.getMessage());
             if (!reason.equals(refusal)) {
                 LOG.warn("the certificates on disk have changed and are not used, the previous ones stay: {}", reason);
             }
             refusal = reason;
+            return useRevocations(cluster);
+        }
+    }
+
+    private boolean useRevocations(String cluster) {
+        Credentials nodes = loaded.nodes;
+        try {
+            return use(
+                    new Contents(
+                            nodes == null ? null : nodes.withCurrentRevocations(),
+                            loaded.clients.withCurrentRevocations()),
+                    cluster);
+        } catch (IOException alarmed) {
             return false;
         }
+    }
+
+    private boolean use(Contents contents, String cluster) throws IOException {
+        if (contents.equals(new Contents(loaded.nodes, loaded.clients))) {
+            return false;
+        }
+        Loaded found = load(contents);
+        UserCertificates named = users(found);
+        RevokedCertificates listed = new RevokedCertificates(trusted(found));
+        if (found.expiry.isBefore(Instant.now()) && found.expiry.isBefore(loaded.expiry)) {
+            throw new IOException("the new certificate ran out on " + day(found.expiry));
+        }
+        requireNoWorse(found, CertifiedNode.of(cluster, config.node()));
+        Set<String> names = found.clients.hosts();
+        hosts.addAll(names);
+        hosts.retainAll(names);
+        loaded = found;
+        toGateways = toGateways(found);
+        users = named;
+        revoked = listed;
+        LOG.info("new connections use new certificates, valid until {}", day(found.expiry));
+        return true;
+    }
+
+    /** Requires that other nodes have no reason to refuse a new certificate that they don't have for the present one. */
+    private void requireNoWorse(Loaded found, CertifiedNode own) throws IOException {
+        Credentials present = loaded.nodes;
+        Credentials next = found.nodes;
+        if (present != null && next != null && !next.certificate().equals(present.certificate())) {
+            if (present.names(own) && !next.names(own)) {
+                throw new IOException(next.files().certificate() + " is not for " + own);
+            }
+            if (config.members().size() > 1 && present.isTrusted(vertx) && !next.isTrusted(vertx)) {
+                throw new IOException(
+                        next.files().certificate() + " is not valid yet, or not signed by an authority in "
+                                + next.files().authority());
+            }
+        }
+        if (isForOwnHost(loaded)) {
+            requireOwnHost(found);
+        }
+    }
+
+    /** Requires that a certificate in {@code http.tls} is valid for the name by which the other nodes reach this one. */
+    public void requireOwnHost() throws IOException {
+        requireOwnHost(loaded);
+    }
+
+    private void requireOwnHost(Loaded now) throws IOException {
+        if (!isForOwnHost(now)) {
+            throw new IOException(now.clients.files().certificate() + " is not valid for " + ownHost()
+                    + ", by which the other nodes reach this one");
+        }
+    }
+
+    private boolean isForOwnHost(Loaded now) throws IOException {
+        String host = ownHost();
+        return config.http().tls() == null
+                || config.members().size() <= 1
+                || NetUtil.createByteArrayFromIpAddressString(host) != null
+                || !Collections.disjoint(now.clients.hosts(), List.of(host, host.replaceFirst("[^.]+", "*")));
+    }
+
+    private String ownHost() {
+        return config.own().http().host().toLowerCase(Locale.ROOT);
     }
 
     private static String day(Instant time) {

@@ -11,6 +11,7 @@ import io.metroon.certificates.Subject;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.TlsFiles;
+import io.metroon.replica.transport.CertifiedNode;
 import io.vertx.core.Vertx;
 import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.ConnectOptions;
@@ -29,6 +30,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLSession;
 import org.junit.jupiter.api.BeforeEach;
@@ -41,13 +43,15 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 @Tag("full")
 class NodeCertificatesTest {
+    private static final String CLUSTER = "1".repeat(32);
+
     @TempDir
     private Path directory;
 
     private Vertx vertx;
     private Authority authority;
-    private String certificate;
-    private String key;
+    private String certificate = "";
+    private String key = "";
 
     @BeforeEach
     void issue(Vertx injected) throws IOException {
@@ -58,8 +62,12 @@ class NodeCertificatesTest {
     }
 
     private void issue(String host) throws IOException {
+        issue(host, CertifiedNode.of(CLUSTER, 1));
+    }
+
+    private void issue(String host, CertifiedNode node) throws IOException {
         Authority.Issued issued =
-                authority.issue(host, Subject.server("node", "metroon:node", List.of(host)), Life.OF_CERTIFICATE);
+                authority.issue(host, Subject.server("node", node.toString(), List.of(host)), Life.OF_CERTIFICATE);
         certificate = Files.readString(issued.certificate());
         key = Files.readString(issued.key());
     }
@@ -72,9 +80,15 @@ class NodeCertificatesTest {
     }
 
     private NodeCertificates load(byte[] certificateFile, byte[] keyFile) throws IOException {
-        NodeConfig.Addresses own = new NodeConfig.Addresses(1, Address.loopback(0), Address.loopback(0));
-        return NodeCertificates.of(
-                vertx, new NodeConfig(1, directory, List.of(own)).with(write(certificateFile, keyFile)));
+        return load(write(certificateFile, keyFile));
+    }
+
+    private NodeCertificates load(TlsFiles files) throws IOException {
+        List<NodeConfig.Addresses> members = IntStream.of(1, 2)
+                .mapToObj(node ->
+                        new NodeConfig.Addresses(node, Address.loopback(8419 + node), Address.loopback(8519 + node)))
+                .toList();
+        return NodeCertificates.of(vertx, new NodeConfig(1, directory, members).with(files));
     }
 
     private NodeCertificates load(String certificateFile, String keyFile) throws IOException {
@@ -111,14 +125,14 @@ class NodeCertificatesTest {
     void allServersAndClients_shareOneLoadedKey_untilARenewal() throws Exception {
         NodeCertificates loaded = load(certificate, key);
         KeyManagerFactory first = keyOf(loaded.forClients());
-        assertThat(loaded.reload()).isFalse();
+        assertThat(loaded.reload(CLUSTER)).isFalse();
         for (SSLOptions options : List.of(loaded.toGateways(), loaded.incoming(), loaded.outgoing())) {
             assertThat(keyOf(options)).isSameAs(first);
         }
 
         issue("new.example");
-        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
-        assertThat(loaded.reload()).isTrue();
+        install();
+        assertThat(loaded.reload(CLUSTER)).isTrue();
         for (SSLOptions options : List.of(loaded.toGateways(), loaded.incoming(), loaded.outgoing())) {
             assertThat(keyOf(options)).isSameAs(keyOf(loaded.forClients())).isNotSameAs(first);
         }
@@ -135,10 +149,67 @@ class NodeCertificatesTest {
         Set<String> hosts = loaded.hosts();
 
         issue("new.example");
-        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+        install();
 
-        assertThat(loaded.reload()).isTrue();
+        assertThat(loaded.reload(CLUSTER)).isTrue();
         assertThat(hosts).containsExactly("new.example");
+    }
+
+    private void install() throws IOException {
+        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+    }
+
+    @Test
+    void aCertificateThatOtherNodesWouldRefuse_doesNotReplaceASoundOne() throws IOException {
+        NodeCertificates loaded = load(certificate, key);
+
+        for (CertifiedNode other : List.of(CertifiedNode.of(CLUSTER, 2), CertifiedNode.of("2".repeat(32), 1))) {
+            issue("of" + other.node() + ".example", other);
+            install();
+            assertThat(loaded.reload(CLUSTER)).isFalse();
+            assertThat(loaded.alarms()).singleElement().asString().endsWith("is not for metroon:" + CLUSTER + "/1");
+        }
+        authority = new Authority(directory.resolve("foreign"));
+        authority.create(Life.OF_AUTHORITY);
+        issue("foreign.example");
+        install();
+
+        assertThat(loaded.reload(CLUSTER)).isFalse();
+        assertThat(loaded.alarms()).singleElement().asString().contains("not signed by an authority");
+        assertThat(loaded.hosts()).containsExactly("old.example");
+    }
+
+    @Test
+    void aNodeThatStartedWithTheFilesOfAnother_takesItsOwn() throws IOException {
+        issue("other.example", CertifiedNode.of(CLUSTER, 2));
+        NodeCertificates loaded = load(certificate, key);
+
+        issue("own.example");
+        install();
+
+        assertThat(loaded.reload(CLUSTER)).isTrue();
+    }
+
+    @Test
+    void aRevocation_counts_whileANewCertificateIsUnusable() throws Exception {
+        Authority.Issued ada = authority.issue("ada", Subject.client("ada"), Life.OF_CERTIFICATE);
+        authority.issue("bob", Subject.client("bob"), Life.OF_CERTIFICATE);
+        authority.revoke(List.of("bob"));
+        TlsFiles files = write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+        NodeCertificates loaded =
+                load(new TlsFiles(files.certificate(), files.key(), files.authority(), authority.revoked()));
+        SSLSession session = sessionOf(ada, loaded);
+
+        Files.writeString(files.key(), "no key");
+        authority.revoke(List.of("ada"));
+
+        assertThat(loaded.reload(CLUSTER)).isTrue();
+        assertThat(loaded.isRevoked(session)).isTrue();
+        assertThat(loaded.reload(CLUSTER)).isFalse();
+        assertThat(loaded.alarms())
+                .singleElement()
+                .asString()
+                .contains(files.key().toString());
     }
 
     @Test
@@ -157,15 +228,15 @@ class NodeCertificatesTest {
         authority.create(Life.OF_AUTHORITY);
         String next = Files.readString(authority.certificate());
         issue("new.example");
-        write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+        install();
 
         Files.writeString(trusted, old + next);
-        assertThat(loaded.reload()).isTrue();
+        assertThat(loaded.reload(CLUSTER)).isTrue();
         assertThat(loaded.user(session, ada.cluster())).contains("ada");
         assertThat(loaded.hasLapsed(session)).isFalse();
 
         Files.writeString(trusted, next);
-        assertThat(loaded.reload()).isTrue();
+        assertThat(loaded.reload(CLUSTER)).isTrue();
         assertThat(loaded.user(session, ada.cluster())).isEmpty();
         assertThat(loaded.hasLapsed(session)).isTrue();
         assertThat(loaded.hasLapsed(program)).isFalse();
