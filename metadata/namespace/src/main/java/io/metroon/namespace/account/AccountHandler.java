@@ -114,7 +114,7 @@ public final class AccountHandler implements AccountChange.Handler<Reply> {
         }
         rows.put(new AccountKey.OfUser(after.name()), Accounts.encode(after, rows.revision()));
         index(new AccountKey.UserCount(), AccountIndex.keys(after));
-        if (before != null && !before.groups().equals(after.groups())) {
+        if (before == null || !before.groups().equals(after.groups())) {
             tree.regrouped(after.name());
         }
         any = true;

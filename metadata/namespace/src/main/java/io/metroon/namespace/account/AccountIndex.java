@@ -98,6 +98,12 @@ record AccountIndex(View view) {
                 : accounts().tokens(0).filter(token -> token.isExpired(clockMillis));
     }
 
+    /** The first time after this one at which a token expires; {@link Long#MAX_VALUE} if none does. Needs the index. */
+    long nextExpiry(boolean job, long clockMillis) {
+        Row next = view.scan(new AccountKey.Expiry(job, clockMillis + 1, 0), 1).peek();
+        return next == null ? Long.MAX_VALUE : next.keyNumber(1);
+    }
+
     private Token token(Row row) {
         return Objects.requireNonNull(accounts().token(row.lastKeyNumber()));
     }

@@ -36,6 +36,21 @@ public record Accounts(View view) {
 
     private static final int ITEM_BYTES = 100;
 
+    /** By so much at most a restart prolongs the life of a token, beyond the time in which the cluster is down. */
+    private static final long UNSTORED_MILLIS_MAX = 600_000;
+
+    /**
+     * Whether the log needs an entry for the sake of a token. A node that restarts counts from the last entry, so a token that has expired since
+     * would work again.
+     *
+     * @param storedMillis the log clock at the last entry
+     */
+    public boolean waitForClock(long storedMillis, long nowMillis) {
+        AccountIndex index = new AccountIndex(view);
+        long next = Math.min(index.nextExpiry(false, storedMillis), index.nextExpiry(true, storedMillis));
+        return next != Long.MAX_VALUE && nowMillis >= Math.min(next, storedMillis + UNSTORED_MILLIS_MAX);
+    }
+
     /** Whether there is any user. */
     public boolean any() {
         return view.contains(new AccountKey.OfUser(Caller.ROOT));

@@ -553,7 +553,7 @@ public final class Namespace implements AutoCloseable {
 
     /**
      * Whether a {@link Command.Reclaim} would do something at a given time: free a deleted subtree or snapshot, or expired keys, locks,
-     * leases or contents. The log clock itself may be behind, since it moves only with commands.
+     * leases or contents, or store the time for the sake of a token. The log clock itself may be behind, since it moves only with commands.
      *
      * @param nowMillis the time, from {@link #nowMillis}
      * @param retentionMillis the retention of the command
@@ -571,7 +571,8 @@ public final class Namespace implements AutoCloseable {
                 || new TrashView(view)
                         .hasWork(nowMillis, featureLevel(), restores.unwritten().isEmpty())
                 || Snapshots.firstDeleted(view).isPresent()
-                || Extents.hasReclaimable(view, nowMillis, retentionMillis);
+                || Extents.hasReclaimable(view, nowMillis, retentionMillis)
+                || new Accounts(view).waitForClock(logClockMillis(), nowMillis);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.metroon.namespace.query;
 
+import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -86,6 +87,7 @@ public record ShortRead(
                 || query instanceof Query.GetContent
                 || query instanceof Query.GetRange
                 || query instanceof Query.CheckAccess
-                || query instanceof Query.GetLease;
+                || query instanceof Query.GetLease
+                || (query instanceof Query.Account account && account.about() instanceof AccountQuery.Credentials);
     }
 }

@@ -40,7 +40,7 @@ public interface TreeObserver {
     /** Follows the changes by which a restore has replaced an entry, with everything below it. */
     default void restored(LookupResult place, @Nullable Inode before, Inode after) {}
 
-    /** A user gets other groups, and so may see other entries. */
+    /** A user is added or gets other groups, and so may see other entries. */
     default void regrouped(String user) {}
 
     /** Follows each write or removal of a {@link TreeKey.Entry}, for indexes of these rows. */

@@ -32,6 +32,8 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whom the namespace lets in, and what tokens can do. */
 class AccountsTest {
@@ -267,6 +269,41 @@ class AccountsTest {
         assertThat(((Reply.Accounts) tester.ask(new Query.As(ADA, new Query.Account(new AccountQuery.Visible()))))
                         .tokens())
                 .hasSize(1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {10_000, 8 * 3_600_000})
+    void aRestartOfAQuietCluster_revivesNoToken(long lifeMillis) throws IOException {
+        foundWithAda();
+        Caller brief = with(ADA, token("/", true, lifeMillis));
+
+        tester.stampMillis += lifeMillis;
+        tester.reclaim();
+
+        assertThat(restarted().refused(new Query.As(brief, TREE)).code()).isEqualTo(ErrorCode.EAUTH);
+        tester.stampMillis += 3_600_000;
+        assertThat(tester.hasReclaimable()).isFalse();
+    }
+
+    @Test
+    void aRestartOfAQuietCluster_doesNotGiveATokenItsWholeLifeAgain() throws IOException {
+        foundWithAda();
+        Caller brief = with(ADA, token("/", true, 3_600_000));
+        tester.stampMillis += 60_000;
+        assertThat(tester.hasReclaimable()).isFalse();
+
+        tester.stampMillis += 3_000_000;
+        tester.reclaim();
+        Tester restarted = restarted();
+        restarted.nanos.addAndGet(540_000_000_000L);
+
+        assertThat(restarted.refused(new Query.As(brief, TREE)).code()).isEqualTo(ErrorCode.EAUTH);
+    }
+
+    private Tester restarted() throws IOException {
+        Tester restarted = new Tester();
+        restarted.load(tester.snapshot());
+        return restarted;
     }
 
     @Test

@@ -8,6 +8,8 @@ import static io.metroon.namespace.machine.Tester.path;
 import static io.metroon.namespace.machine.Tester.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.metroon.namespace.AccountChange;
+import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.LeaseChange;
@@ -18,6 +20,7 @@ import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.machine.RandomCommands;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
+import io.metroon.namespace.model.Caller;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.run.Row;
@@ -46,6 +49,15 @@ class ShortReadTest {
     private final CountedFiles files = new CountedFiles();
     private final Tester tester =
             new Tester(new NamespaceStore(files, Runnable::run, 8 << 10), Limits.DEFAULT, FeatureLevel.NEWEST);
+
+    @Test
+    void theCredentialsOfALogin_needNoOtherThread() {
+        tester.run(new Command.Account(new AccountChange.PutUser(Caller.ROOT, true, List.of(), Tester.bytes("hash"))));
+
+        assertThat(atOnce(new Query.Account(new AccountQuery.Credentials(Caller.ROOT, 0))))
+                .hasValueSatisfying(found ->
+                        assertThat(((Reply.Accounts) found.reply()).users()).hasSize(1));
+    }
 
     static LongStream seeds() {
         return Seeds.of("namespace", Effort.of(2, 50));

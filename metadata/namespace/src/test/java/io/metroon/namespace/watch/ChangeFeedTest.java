@@ -384,6 +384,17 @@ class ChangeFeedTest {
     }
 
     @Test
+    void aNewUser_seesNoChangeFromBeforeTheAccount() {
+        putUser(Caller.ROOT, true, "staff");
+        Query since = new Query.GetChanges(path("/"), tester.namespace.revision());
+        tester.must(new Command.As(ROOT, file("/earlier")));
+        putUser("eve", true, "staff");
+
+        assertThat(tester.ask(new Query.As(new Caller("eve", List.of()), since)))
+                .isEqualTo(new Reply.Changes(List.of(), tester.namespace.revision(), true));
+    }
+
+    @Test
     void aChangeOfTheRightToSearchADirectoryAbove_isAGap_andWakesTheWatcher() {
         tester.must(directory("/d"), directory("/other"));
         List.of(Caller.ROOT, "ada", "bob").forEach(name -> putUser(name, true, "staff"));
