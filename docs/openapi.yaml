@@ -2420,7 +2420,7 @@ components:
     Restoring:
       type: integer
       description: |
-        Present while a large restore of the directory is being written: the entries written so far. Nothing has to wait for it.
+        Present while a large restore of the directory is being written: the entries written so far. Few changes have to wait for it.
         `GET /v1/snapshots/PATH` tells when it is over.
     Undelete:
       type: object

@@ -154,7 +154,13 @@ public enum Feature {
     /** Housekeeping frees chunks also while deleted trees and snapshots are left to free. */
     CHUNKS_BESIDE_TREES(14),
     /** A change of a user can require that the password was not set since it was read. */
-    CONDITIONAL_USERS(14);
+    CONDITIONAL_USERS(14),
+    /** A directory into which a large restore has yet to write can't move under a further quota, since that has reserved nothing. */
+    RESERVED_MOVES(14),
+    /** A restore in place frees the directories that it replaces before the quotas are checked. */
+    FREEING_RESTORES(14),
+    /** The quota of a deleted directory refuses no change of the entries that are left. */
+    ENDED_QUOTAS(14);
 
     private final int level;
 

@@ -94,7 +94,8 @@ final class CommandHandler implements Command.Handler<Reply> {
         lockRules = new LockRules(tree, locks);
         accounts = new AccountHandler(tree);
         snapshots = new SnapshotHandler(tree, copyOnWrite);
-        restores = new RestoreHandler(tree, snapshots, copyOnWrite, lockRules, new QuotaHandler(tree, sums));
+        restores = new RestoreHandler(
+                tree, snapshots, copyOnWrite, lockRules, new QuotaHandler(tree, sums), this::freeNow);
         trash = new TrashHandler(tree, lockRules, sums);
 
         lock = new LockHandler(tree, locks, new CreateHandler(tree, lockRules)::makeFile);
@@ -212,7 +213,11 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     private DeleteHandler deletes() {
-        return new DeleteHandler(tree, lockRules, copyOnWrite, trash, reclaim::freeNow);
+        return new DeleteHandler(tree, lockRules, copyOnWrite, trash, this::freeNow);
+    }
+
+    private void freeNow(long directory) {
+        reclaim.freeNow(directory);
     }
 
     private ObjectHandler objects() {
@@ -221,7 +226,7 @@ final class CommandHandler implements Command.Handler<Reply> {
 
     @Override
     public Reply handle(Command.Rename command) {
-        return new RenameHandler(tree, lockRules, copyOnWrite, trash).handle(command);
+        return new RenameHandler(tree, lockRules, copyOnWrite, trash, this::freeNow).handle(command);
     }
 
     @Override

@@ -155,7 +155,7 @@ public record ObjectReader(VisibleTree tree, int level, KnownTops tops) {
             }
             return found.place();
         });
-        new Standings(tree).requireRoom(place, check.size());
+        new Standings(tree).requireRoomForObject(place, check.size());
         return new Reply.Done();
     }
 

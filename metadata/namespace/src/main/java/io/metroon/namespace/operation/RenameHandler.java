@@ -14,6 +14,9 @@ import io.metroon.namespace.tree.Preconditions;
 import io.metroon.namespace.tree.SubtreeCheck;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
+import io.metroon.namespace.version.Versions;
+import java.util.Objects;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,8 +24,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A directory can't move to a depth of {@link FilePath#DEPTH_MAX} or more, which bounds the check that it doesn't
  * move into itself.
+ *
+ * @param freeNow frees a detached directory as far as one log entry may
  */
-public record RenameHandler(Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash) {
+public record RenameHandler(
+        Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash, LongConsumer freeNow) {
 
     public Reply handle(Command.Rename rename) {
         LookupResult from = tree.open(rename.from(), false);
@@ -104,7 +110,14 @@ public record RenameHandler(Tree tree, LockRules locks, CopyOnWrite snapshots, T
             SubtreeCheck.requireDeletable(tree, to.path(), other);
         }
         snapshots.requireNoneIn(to.path(), other);
-        return tree.move(from, moved, to, other, trash.accept(to.path(), other));
+        Tree.Fate fate = trash.accept(to.path(), other);
+        Inode result = tree.move(from, moved, to, other, fate);
+        // Freeing the entries also writes their versions.
+        if (fate == Tree.Fate.DETACHED && new Versions(tree).topOf(to.directory()) != 0) {
+            freeNow.accept(other.number());
+            return tree.inode(Objects.requireNonNull(tree.lookup(to.directory(), Checks.requireName(to))));
+        }
+        return result;
     }
 
     private void requireReplaceable(Inode moved, LookupResult to, Inode other) {

@@ -25,9 +25,12 @@ import io.metroon.namespace.tree.SubtreeCheck;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeView;
 import io.metroon.namespace.usage.QuotaHandler;
+import io.metroon.namespace.usage.UsageKey;
 import io.metroon.namespace.version.Versions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,7 @@ public final class RestoreHandler {
     private final CopyOnWrite copyOnWrite;
     private final LockRules lockRules;
     private final QuotaHandler quotas;
+    private final LongConsumer freeNow;
 
     /** What the attempt to write all rows at once may cost. */
     private static final Budget ATTEMPT = new Budget(500_000, 32 << 20);
@@ -56,8 +60,15 @@ public final class RestoreHandler {
     /** Whether the first attempt of the current command has checked the entries that come back. */
     private boolean checked;
 
+    /** {@code freeNow} frees a detached directory as far as one log entry may. */
     public RestoreHandler(
-            Tree tree, SnapshotHandler snapshots, CopyOnWrite copyOnWrite, LockRules lockRules, QuotaHandler quotas) {
+            Tree tree,
+            SnapshotHandler snapshots,
+            CopyOnWrite copyOnWrite,
+            LockRules lockRules,
+            QuotaHandler quotas,
+            LongConsumer freeNow) {
+        this.freeNow = freeNow;
         this.quotas = quotas;
         rows = tree.rows();
         this.tree = tree;
@@ -124,10 +135,11 @@ public final class RestoreHandler {
         if (writing == Writing.NOW && Restores.of(rows).rollsBack(tree, top, then.revision())) {
             throw Checks.refused(ErrorCode.E2BIG, place.path(), "has to undo a large restore");
         }
-        return replace(place, then.top(), kept, check, () -> {
+        List<Long> deleted = new ArrayList<>();
+        Reply.Snapshots reply = replace(place, then.top(), kept, check, () -> {
             if (writing == Writing.NOW) {
                 rows.within(ATTEMPT, () -> {
-                    new Rollback(tree, copyOnWrite, restorer, place.path(), then, top).run();
+                    deleted.addAll(new Rollback(tree, copyOnWrite, restorer, place.path(), then, top).run());
                     return top;
                 });
             } else {
@@ -136,6 +148,8 @@ public final class RestoreHandler {
             }
             return tree.directory(top);
         });
+        deleted.forEach(this::freeForQuotas);
+        return reply;
     }
 
     public Reply handle(SnapshotChange.Restore restore) {
@@ -178,11 +192,22 @@ public final class RestoreHandler {
         if (same && tree.has(Feature.STRICT_RIGHTS)) {
             return rollBack(then, to, restore.kept(), writing, check);
         }
-        return replace(to, then.top(), restore.kept(), check, () -> {
+        Reply.Snapshots reply = replace(to, then.top(), restore.kept(), check, () -> {
             KeptSettings kept = restorer(restore.source(), then, true).kept(now);
             tree.unlink(to, now, tree.fateOf(now));
             return copy(restore, then, before, to, kept, writing);
         });
+        freeForQuotas(now.number());
+        return reply;
+    }
+
+    /** Until a replaced directory is freed, its entries count for their owners beside those that have come back, and their versions don't count. */
+    private void freeForQuotas(long replaced) {
+        if (tree.has(Feature.FREEING_RESTORES)
+                && tree.rows().contains(new UsageKey.Quotas())
+                && tree.isDetached(replaced)) {
+            freeNow.accept(replaced);
+        }
     }
 
     /** Requires what a recursive delete does. */

@@ -75,7 +75,8 @@ final class Rollback {
 
     private record Changed(long directory, int depth) {}
 
-    void run() {
+    /** Returns the directories that it has deleted. */
+    List<Long> run() {
         for (Changed changed : changedDirectories()) {
             // Otherwise it was copied as a whole.
             if (tree.has(Feature.COPIES_IN_ROLLBACKS) ? isInPlace(changed.directory()) : isHere(changed.directory())) {
@@ -93,6 +94,7 @@ final class Rollback {
             tree.unlink(null, inode, tree.fateOf(inode));
         }
         restorer.links().finish(top);
+        return deleted.stream().map(Changed::directory).toList();
     }
 
     /** The directories of the snapshot in which something has changed, the upper ones first. */

@@ -183,18 +183,20 @@ public final class HiddenUsage implements TreeObserver {
         if (isRequested() && from != null) {
             directory = from.directory();
         }
-        // A recursive delete may free entries itself, with the cause BACKGROUND, but never while a restore is being
-        // written.
-        if (fate == Tree.Fate.ORPHANED
-                && tree.has(Feature.HIDDEN_USAGE)
-                && (isRequested() || !tree.overlay().isWriting(Overlay.NOW))) {
+        if (fate == Tree.Fate.ORPHANED && mayBeDeleting()) {
             changeOf(before.number()).freed = Usage.of(before.type(), before.size());
         }
     }
 
-    /** To be called when a version of an open file counts as growth, before the file loses its last name. */
+    /** A recursive delete may free entries itself, with the cause BACKGROUND, but never while a restore is being written. */
+    private boolean mayBeDeleting() {
+        return tree.has(Feature.HIDDEN_USAGE)
+                && (isRequested() || !tree.overlay().isWriting(Overlay.NOW));
+    }
+
+    /** To be called when an open file gets a version, before it loses its last name. */
     public void versioned(Inode file) {
-        if (isRequested()) {
+        if (mayBeDeleting()) {
             changeOf(file.number()).versioned = true;
         }
     }

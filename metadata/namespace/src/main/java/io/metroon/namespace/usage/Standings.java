@@ -216,24 +216,40 @@ public record Standings(TreeView tree) {
                 : new FilePath(List.copyOf(names));
     }
 
-    /** Requires that a file of a size would exceed no quota at a place: EDQUOT. */
+    /** Requires that a file of a size would exceed no quota at a place: EDQUOT. Leaves to the write what it can't be sure of. */
     public void requireRoom(LookupResult place, long size) {
+        requireRoom(place, size, false);
+    }
+
+    /** The same for an object. It is a new file, with the owner and group of the old one only if the caller may give these. */
+    public void requireRoomForObject(LookupResult place, long size) {
+        requireRoom(place, size, true);
+    }
+
+    private void requireRoom(LookupResult place, long size, boolean isNew) {
         Inode file = place.dentry() == null ? null : tree.inode(place.dentry());
-        Usage growth = file == null ? Usage.of(EntryType.FILE, size) : Usage.NONE.plusBytes(size - file.size());
-        List<RowKey> keys = new ArrayList<>();
-        for (long at = place.directory();
-                at != 0;
-                at = sum(keys.get(keys.size() - 1)).parent()) {
-            keys.add(new UsageKey.OfDirectory(at));
+        Usage whole = Usage.of(EntryType.FILE, size);
+        Usage growth = file == null ? whole : Usage.NONE.plusBytes(size - file.size());
+        // The place of a file with several names may be one of its ForeignNames.
+        for (long at = file != null && file.isLinked() && !isNew ? 0 : place.directory(); at != 0; ) {
+            RowKey key = new UsageKey.OfDirectory(at);
+            requireRoomIn(key, growth);
+            at = sum(key).parent();
         }
-        Caller caller = tree.permissions().caller();
-        if (file != null) {
-            keys.addAll(List.of(new UsageKey.OfOwner(false, file.owner()), new UsageKey.OfOwner(true, file.group())));
-        } else if (caller != null && !tree.permissions().isSuperuser()) {
+        Permissions caller = tree.permissions();
+        if (file != null && (!isNew || caller.isOwner(file))) {
+            requireRoomIn(new UsageKey.OfOwner(false, file.owner()), growth);
+        } else if (!caller.isSuperuser()) {
             // The request may name another group, and that of a superuser another owner.
-            keys.add(new UsageKey.OfOwner(false, caller.user()));
+            requireRoomIn(new UsageKey.OfOwner(false, caller.user()), whole);
         }
-        keys.forEach(key -> requireWithin(key, sum(key).plus(growth), growth));
+        if (file != null && (!isNew || caller.isMember(file.group()))) {
+            requireRoomIn(new UsageKey.OfOwner(true, file.group()), growth);
+        }
+    }
+
+    private void requireRoomIn(RowKey key, Usage growth) {
+        requireWithin(key, sum(key).plus(growth), growth);
     }
 
     /**

@@ -4,6 +4,7 @@ import io.metroon.namespace.Feature;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.account.Pool;
 import io.metroon.namespace.account.Shares;
+import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
@@ -237,8 +238,32 @@ public final class SumKeeper implements TreeObserver {
 
     @Override
     public void link(LookupResult to, @Nullable Inode before, Inode.Draft after) {
+        if (before != null && before.isDirectory() && tree.has(Feature.RESERVED_MOVES)) {
+            requireReserved(to, before);
+        }
         if (isCounted(to)) {
             count(to.directory(), after.done(), true);
+        }
+    }
+
+    /** The sum of a directory lacks what a large restore has yet to write there, and only the quotas at its old place have reserved that. */
+    private void requireReserved(LookupResult to, Inode moved) {
+        Overlay restores = tree.overlay();
+        if (tree.cause() == Tree.Cause.BACKGROUND || !restores.isWriting(Overlay.NOW)) {
+            return;
+        }
+        boolean undeleted = tree.isDetached(moved.number());
+        // The former parent of a deleted directory may have moved since.
+        List<RowKey> reserving = limitedFrom(undeleted ? TreeView.ROOT : moved.parent());
+        if ((undeleted || tree.cause().isVisible())
+                && !reserving.containsAll(limitedFrom(to.directory()))
+                && (restores.isOpen(moved.number())
+                        || (restores.isScattered() && !tree.isEmpty(moved.number()))
+                        || restores.targets().stream().anyMatch(target -> tree.isAttached(target, moved.number())))) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    to.path(),
+                    "a large restore is still being written, and a quota here can't count it yet: try again later");
         }
     }
 
@@ -331,6 +356,16 @@ public final class SumKeeper implements TreeObserver {
     public void addKept(Inode owned, Usage more, boolean refusable) {
         addKept(line(new UsageKey.OfOwner(false, owned.owner())), more, refusable);
         addKept(line(new UsageKey.OfOwner(true, owned.group())), more, refusable);
+    }
+
+    /** To be called before a directory is detached whose entries become versions. Its delete then makes up for nothing that the command adds. */
+    public void keepCounting(long directory) {
+        Sum deleted = directory(directory).now;
+        for (RowKey key : limitedFrom(deleted.parent())) {
+            Line line = line(key);
+            set(line, line.now);
+            line.growth = line.growth.plus(deleted.usage());
+        }
     }
 
     /** Refuses the current command if a quota at or above a directory is exceeded, though it adds nothing. */
@@ -503,13 +538,30 @@ public final class SumKeeper implements TreeObserver {
         });
     }
 
+    /**
+     * Whether a sum is that of a deleted directory, and the current command also changes the tree that is left. Otherwise its quota still bounds
+     * the open files there.
+     */
+    private boolean hasEnded(Line line) {
+        if (!(line.key instanceof UsageKey.OfDirectory of) || !tree.has(Feature.ENDED_QUOTAS)) {
+            return false;
+        }
+        long top = of.directory();
+        while (directory(top).now.parent() != 0) {
+            top = directory(top).now.parent();
+        }
+        return top != TreeView.ROOT
+                && directory(TreeView.ROOT).saved != null
+                && !tree.isAttached(of.directory(), TreeView.ROOT);
+    }
+
     /** Requires that what the current command has added, less what it has removed, exceeds no quota: EDQUOT. */
     public void requireWithinQuotas() {
         if (!hidden.isSettled()) {
             chargeHidden();
         }
         for (Line line : changed) {
-            if (line.now.isLimited() && !line.growth.equals(Usage.NONE)) {
+            if (line.now.isLimited() && !line.growth.equals(Usage.NONE) && !hasEnded(line)) {
                 new Standings(tree)
                         .requireWithin(
                                 line.key,

@@ -22,7 +22,7 @@ record Charges(Tree tree, SumKeeper sums) {
                 fate == Tree.Fate.UNDECIDED ? 0 : version.storage().extraBytes());
         Usage usage = version.totals().usage().minus(excused);
         charge(version.storage().charged(), version.top(), usage, requested);
-        if (requested && fate == Tree.Fate.ORPHANED) {
+        if (fate == Tree.Fate.ORPHANED) {
             sums.hidden().versioned(version.inode());
         }
         sums.addKept(version.inode(), usage, requested && fate != Tree.Fate.LINKED && fate != Tree.Fate.ORPHANED);

@@ -120,6 +120,7 @@ public final class VersionKeeper implements TreeObserver {
             if (fate == Tree.Fate.DETACHED) {
                 if (tree.cause() != Tree.Cause.BACKGROUND && !tree.isEmpty(before.number())) {
                     versions.requireRestored(from.path(), before.number());
+                    sums.keepCounting(before.number());
                 }
                 positions.deleted(
                         before.number(),

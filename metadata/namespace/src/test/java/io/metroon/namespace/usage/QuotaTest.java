@@ -35,6 +35,8 @@ import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.model.object.ObjectKey;
+import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.restore.RestoreTest;
 import io.metroon.namespace.restore.RollbackTest;
 import io.metroon.namespace.store.NamespaceStore;
@@ -42,6 +44,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.LongFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -211,6 +214,75 @@ class QuotaTest {
         tester.must(delete("/q/last"), file("/q/more"));
     }
 
+    static Stream<List<Command>> waysOfAnUnfinishedRestoreIntoAQuota() {
+        return Stream.of(
+                List.of(move("/out/back", "/q/in")),
+                List.of(move("/out", "/q/in")),
+                List.of(move("/out/back/d", "/q/in")),
+                List.of(directory("/e"), move("/out/back/d", "/e/d"), move("/e", "/q/in")),
+                List.of(deleteAll("/out/back"), Tester.undelete("/out/back", "/q/in")),
+                List.of(deleteAll("/out/back"), move("/out", "/q/out"), Tester.undelete("/out/back", "/q/in")));
+    }
+
+    private static Command move(String from, String to) {
+        return rename(from, to, Command.RenameMode.NOREPLACE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("waysOfAnUnfinishedRestoreIntoAQuota")
+    void anUnfinishedRestore_movesOnlyWhereItHasReserved(List<Command> way) {
+        tester.must(directory("/big"));
+        fill("/big/d", 30);
+        tester.must(
+                take("/big", "s"),
+                directory("/out"),
+                directory("/q"),
+                quota("/", 1_000, UNLIMITED),
+                quota("/q", 5, UNLIMITED),
+                RestoreTest.restore("/big/.snapshot/s", "/out/back"));
+        way.subList(0, way.size() - 1).forEach(tester::must);
+
+        assertThat(tester.refused(way.getLast()).code()).isEqualTo(ErrorCode.EBUSY);
+        tester.must(directory("/empty"), move("/empty", "/q/empty"));
+        tester.reclaim();
+        assertThat(tester.refused(way.getLast()).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
+    static Stream<Command> restoresInPlace() {
+        return Stream.of(RollbackTest.back("/p", "s", "kept"), RestoreTest.restore("/p/.snapshot/s/a", null));
+    }
+
+    @ParameterizedTest
+    @MethodSource("restoresInPlace")
+    void aRestoreInPlace_chargesOwnersOnlyForWhatItAdds(Command restore) {
+        Command[] build = {
+            by("ada", directory("/p/a")), by("ada", directory("/p/a/b")), by("ada", content("/p/a/b/f", "123456"))
+        };
+        tester.must(directory("/p"), chmod("/p", 0777), ownerQuota(false, "ada", UNLIMITED, 10));
+        tester.must(build);
+        tester.must(take("/p", "s"), deleteAll("/p/a"), Tester.emptyTrash());
+        tester.reclaim();
+        tester.must(build);
+
+        tester.must(restore);
+
+        assertThat(owned("ada").bytes()).isEqualTo(6);
+    }
+
+    @Test
+    void theQuotaOfADeletedDirectory_doesNotStopAFileThatHasAnotherName() {
+        tester.must(
+                content("/f", "1234"),
+                directory("/old"),
+                hardLink("/f", "/old/f"),
+                quota("/old", UNLIMITED, 4),
+                deleteAll("/old"));
+
+        tester.must(write("/f", 4, "5"), Tester.undelete("/old", "/old"));
+
+        assertThat(tester.refused(write("/f", 5, "6")).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
     @Test
     void aLargeRollback_isHeldToQuotasBelowItsTarget() {
         tester.must(directory("/p"));
@@ -374,6 +446,32 @@ class QuotaTest {
 
         assertThat(tester.refused(by("bob", write("/ada/f", 5, "6"))).code()).isEqualTo(ErrorCode.EDQUOT);
         assertThat(tester.refused(by("ada", write("/ada/f", 5, "67"))).path()).isEqualTo(path("/ada"));
+    }
+
+    @Test
+    void aLinkInAFullDirectory_doesNotStopAnUploadEarly() {
+        shareAFile();
+        tester.must(quota("/bob", 1, 4), by("bob", hardLink("/ada/f", "/bob/f")));
+
+        // A handle leads to any name.
+        assertThat(ask("ada", new Query.CheckUpload(path("/bob/f"), 4, 1, "", 0, false)))
+                .isEqualTo(new Reply.Done());
+        tester.must(by("ada", write("/bob/f", 4, "5")));
+    }
+
+    @Test
+    void anObjectThatReplacesAnothers_isCheckedAgainstTheQuotaOfItsWriter() {
+        shareAFile();
+        tester.must(
+                chmod("/ada", 0777), ownerQuota(false, "ada", UNLIMITED, 4), ownerQuota(false, "bob", UNLIMITED, 8));
+        LongFunction<Query> put =
+                size -> new Query.OnObjects(new ObjectQuery.CheckPut(ObjectKey.of(path("/ada"), "f"), size, ""));
+
+        assertThat(ask("bob", put.apply(8))).isEqualTo(new Reply.Done());
+        assertThat(tester.refused(new Query.As(new Caller("bob", List.of()), put.apply(9)))
+                        .detail())
+                .contains("user bob");
+        assertThat(tester.refused(put.apply(5)).detail()).contains("user ada");
     }
 
     @Test

@@ -264,12 +264,13 @@ class TenantsTest {
         assertThat(tester.bytesIn(Table.HIDDEN_USAGE)).isZero();
     }
 
-    @Test
-    void anOpenFileThatARecursiveDeleteFreesAtOnce_isCharged() {
+    @ParameterizedTest
+    @ValueSource(ints = {QUOTA / 2, QUOTA})
+    void anOpenFileThatARecursiveDeleteFreesAtOnce_isCharged(int bytes) {
         must(ROOT, History.on("/v/a"));
         must(ROOT, directory("/v/a/d"));
         Caller tenant = token(ROOT, "/v/a");
-        open(tenant, "/v/a/d/f", QUOTA / 2);
+        open(tenant, "/v/a/d/f", bytes);
         must(tenant, deleteAll("/v/a/d"));
         exceeds(tenant, content("/v/a/g", "1"));
     }

@@ -412,6 +412,48 @@ class VersionsTest {
     }
 
     @Test
+    void aRecursiveDelete_makesNoRoomForTheRestOfItsCommand() {
+        tester.must(directory("/v/d"), content("/v/d/f", "1234567890"), Tester.quota("/v", Quota.UNLIMITED, 10));
+
+        assertThat(tester.refused(new Command.Transaction(List.of(deleteAll("/v/d"), content("/v/g", "1"))))
+                        .code())
+                .isEqualTo(ErrorCode.EDQUOT);
+        tester.must(Tester.quota("/v", 0, 0), deleteAll("/v/d"));
+    }
+
+    @Test
+    void aDirectoryThatIsReplaced_countsWithItsVersionsAtOnce() {
+        Command restore = RestoreTest.restore("/v/.snapshot/s/d", null);
+        tester.must(
+                directory("/v/d"),
+                content("/v/d/f", "1234567890"),
+                directory("/out"),
+                content("/out/f", "1"),
+                Tester.quota("/v", Quota.UNLIMITED, 10),
+                Tester.take("/v", "s"));
+        assertThat(tester.refused(rename("/out", "/v/d", Command.RenameMode.OVERWRITE))
+                        .code())
+                .isEqualTo(ErrorCode.EDQUOT);
+
+        tester.must(deleteAll("/v/d"), restore);
+
+        assertThat(tester.refused(restore).code()).isEqualTo(ErrorCode.EDQUOT);
+    }
+
+    @Test
+    void aRollback_isNotHeldToTheQuotaOfADirectoryThatItDeletes() {
+        tester.must(
+                Tester.take("/v", "s"),
+                directory("/v/q"),
+                Tester.quota("/v/q", Quota.UNLIMITED, 8),
+                content("/v/q/f", "12345"));
+
+        tester.must(RollbackTest.back("/v", "s", "kept"));
+
+        assertThat(tester.exists("/v/q")).isFalse();
+    }
+
+    @Test
     void largeAttributesOfVersions_countToo() {
         tester.must(
                 content("/v/f", ""),
