@@ -139,6 +139,37 @@ class MountCallsTest {
     }
 
     @Test
+    void aMoveRightBeforeAnOwnOne_doesNotUndoIt() {
+        List.of("tmp", "in", "work", "tmp/job").forEach(directory -> kernel.mkdir(ROOT, directory));
+        kernel.writeFile(ROOT, "tmp/job/input", "text");
+        here.catchUp();
+        here.feed.hold();
+        rest.rename("/tmp/job", "/in/job");
+        assertThat(kernel.list(ROOT, "in")).containsExactly("job");
+        kernel.rename(ROOT, "in/job", "work/job");
+        kernel.chdir(ROOT, "work/job");
+        here.catchUp();
+
+        assertThat(kernel.readFile(ROOT, "input")).isEqualTo("text");
+    }
+
+    @Test
+    void aFile_canBeChanged_afterAnotherClientHasDeletedADirectoryWithOneOfItsNames() {
+        List.of("/1", "/2", "/3", "/4").forEach(rest::createDirectory);
+        rest.putContent("/1/f", "text");
+        List.of("/2/f", "/3/f").forEach(name -> rest.link("/1/f", name));
+        here.catchUp();
+        List.of("1/f", "2/f", "3/f").forEach(name -> kernel.stat(ROOT, name));
+        rest.delete("/1", true);
+        here.catchUp();
+
+        kernel.link(ROOT, "3/f", "4/f");
+        kernel.chmod(ROOT, "3/f", 0600);
+
+        assertThat(rest.stat("/4/f").mode()).isEqualTo(0600);
+    }
+
+    @Test
     void aRenameOntoAnotherNameOfTheFile_leavesBothInTheListings() {
         List.of("a", "b").forEach(directory -> kernel.mkdir(ROOT, directory));
         List.of("a/f", "b/f").forEach(file -> kernel.writeFile(ROOT, file, "text"));

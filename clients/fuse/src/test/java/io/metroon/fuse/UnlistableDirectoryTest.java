@@ -69,6 +69,18 @@ class UnlistableDirectoryTest {
         return here.kernel.stat(ROOT, path).size();
     }
 
+    @Test
+    void aFileWithSeveralNames_isFoundAfterARename() {
+        root.link("/" + LOG, "/drop/other");
+        root.setAttributes("/home/ada", Attributes.NONE.mode(0711));
+        assertThat(size(LOG)).isOne();
+
+        root.rename("/" + LOG, "/" + LOG + ".1");
+
+        assertThat(size(LOG + ".1")).isOne();
+        assertThat(here.kernel.readFile(ROOT, LOG + ".1")).isEqualTo("1");
+    }
+
     private void assertFollows(String path) {
         assertThat(size(path)).isEqualTo(1);
         root.putContent("/" + path, "12");

@@ -19,6 +19,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -631,6 +632,7 @@ public final class Cache {
         node.maybeMisplaced = false;
         node.lostPath = false;
         link.seen = Math.max(link.seen, ticket.time());
+        link.heard = Math.max(link.heard, ticket.time());
         link.trusted |= current && tellsOfEntries(directory);
         directory.complete &= link.trusted || !node.isLive();
         if (node.isLive() && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
@@ -664,6 +666,13 @@ public final class Cache {
         return link;
     }
 
+    /** For a name that a move has given. */
+    private Link linkNow(Node directory, Octets name, Node node) {
+        Link link = link(directory, name, node);
+        link.heard = recent.now();
+        return link;
+    }
+
     /** Takes the answer that a name does not exist. */
     public synchronized void missing(Node directory, Octets name) {
         Link link = directory.child(name);
@@ -680,6 +689,14 @@ public final class Cache {
         table.above(link.directory).forEach(this::distrust);
         distrust(link);
         noteTaken(link);
+    }
+
+    /** The same, if another of its names does. No event may come for this one, and each call on the node would ask for it again. */
+    public synchronized void outlived(Link link) {
+        misled(link);
+        if (link.node.links.size() > 1 && link.node.links.contains(link)) {
+            withdraw(link, Fate.EXISTS, Long.MAX_VALUE);
+        }
     }
 
     private void noteTaken(Link link) {
@@ -898,13 +915,13 @@ public final class Cache {
             Node other = target.node;
             expect(false, other.inode, toName, ticket);
             expect(true, other.inode, fromName, ticket);
-            link(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
+            linkNow(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
             other.fresh = false;
             recent.note(other.inode);
         } else if (target != null) {
             lose(target, stat.ctime(), ticket);
         }
-        link(to, toName, moved).trusted =
+        linkNow(to, toName, moved).trusted =
                 source.trusted && !recent.wasTold(moved.inode, ticket.time()) && tellsOfEntries(to);
         if (!exchange) {
             table.unlink(source, Fate.EXISTS);
@@ -1024,12 +1041,26 @@ public final class Cache {
     /** Takes the changes of a revision. Returns whether they may have given a node another path; otherwise they have only taken trust away. */
     synchronized boolean told(long revision, List<Change> changes) {
         boolean moved = false;
-        for (Change change : changes) {
-            moved |= told(revision, change);
+        for (int i = 0; i < changes.size(); i++) {
+            Change change = changes.get(i);
+            moved |= told(revision, change, change.to() != null || comesBack(changes, i) ? Fate.EXISTS : Fate.GONE);
+        }
+        // The feed is silent about some changes, such as those in a directory that the user can't list.
+        for (Iterator<Echo> oldest = echoes.iterator(); oldest.hasNext() && oldest.next().revision <= revision; ) {
+            oldest.remove();
         }
         feedRevision = revision;
         notifyAll();
         return moved;
+    }
+
+    /** The feed tells of a rollback or an exchange as an entry that leaves, and comes back within the next two changes. */
+    private static boolean comesBack(List<Change> changes, int index) {
+        long inode = changes.get(index).stat().inode();
+        return changes.subList(index + 1, Math.min(index + 3, changes.size())).stream()
+                .anyMatch(later -> later.kind() == Change.Kind.MOVED
+                        && later.from() == null
+                        && later.stat().inode() == inode);
     }
 
     /** Takes the end of a gap. A node that lags may have answered from within it. */
@@ -1038,7 +1069,7 @@ public final class Cache {
         told(revision, List.of());
     }
 
-    private boolean told(long revision, Change change) {
+    private boolean told(long revision, Change change, Fate fate) {
         Stat stat = change.stat();
         MetroonPath from = change.from();
         MetroonPath to = change.to();
@@ -1056,7 +1087,7 @@ public final class Cache {
         boolean got = to != null && !echoes.remove(new Echo(revision, true, stat.inode(), to.name()));
         List<Link> links = node != null && (lost || got) ? List.copyOf(node.links) : null;
         if (from != null && lost) {
-            lostName(node, from, to == null ? Fate.GONE : Fate.EXISTS, revision);
+            lostName(node, from, fate, revision);
         }
         if (to == null) {
             // A directory may have been moved to where the feed doesn't see it.
@@ -1078,10 +1109,14 @@ public final class Cache {
                 dropAll();
             }
         }
-        return !strays.isEmpty()
-                || (node != null
-                        && links != null
-                        && (!links.equals(node.links) || (links.isEmpty() && node.fate != Fate.REMOVED_HERE)));
+        boolean relinked = node != null
+                && links != null
+                && (!links.equals(node.links) || (links.isEmpty() && node.fate != Fate.REMOVED_HERE));
+        if (relinked) {
+            // This may have undone a later move by this mount, whose event then has to put the node back.
+            echoes.removeIf(echo -> echo.inode == stat.inode());
+        }
+        return relinked || !strays.isEmpty();
     }
 
     /** An event has no access control list, so the cluster tells whether one may have shut the user out. */
@@ -1162,7 +1197,7 @@ public final class Cache {
                 outdated.moved(node);
             }
             if (directory != null && directory.child(path.name()) == null) {
-                link(directory, path.name(), node);
+                linkNow(directory, path.name(), node);
             } else {
                 table.setStray(node, path, Fate.EXISTS);
             }

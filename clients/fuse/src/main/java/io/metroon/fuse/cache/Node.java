@@ -130,6 +130,9 @@ public final class Node {
         /** When it was made, on the same clock. */
         long made;
 
+        /** When it was last known to be right, on the same clock. A late answer makes a link that was right only before. */
+        long heard;
+
         Link(Node directory, Octets name, Node node) {
             this.directory = directory;
             this.name = name;
@@ -189,14 +192,18 @@ public final class Node {
         return children == null ? List.of() : List.copyOf(children.values());
     }
 
-    /** The name that is most likely to be right. */
+    /** The name that is most likely to be right: the first that is trusted, or else the one that was right last. */
     public @Nullable Link bestLink() {
-        int count = links.size();
-        for (int i = 0; count > 1 && i < count; i++) {
-            if (links.get(i).trusted) {
-                return links.get(i);
+        Link newest = null;
+        for (int i = 0; i < links.size(); i++) {
+            Link link = links.get(i);
+            if (link.trusted) {
+                return link;
+            }
+            if (newest == null || link.heard > newest.heard) {
+                newest = link;
             }
         }
-        return count == 0 ? null : links.get(0);
+        return newest;
     }
 }

@@ -37,7 +37,7 @@ public final class NodeTable {
     public static final Octets SNAPSHOTS = MetroonPath.SNAPSHOTS;
 
     private static final int NODE_BYTES = 472;
-    private static final int LINK_BYTES = 110;
+    private static final int LINK_BYTES = 118;
     private static final int DEPTH_MAX = 1024;
     private static final long FIRST_PAST_ID = 1L << 62;
 
@@ -284,18 +284,26 @@ public final class NodeTable {
 
     /** The node at a path, as far as the links tell. */
     @Nullable Node at(MetroonPath path) {
-        if (!path.startsWith(rootPath)) {
+        Node linked = below(root, rootPath, path);
+        return linked != null
+                ? linked
+                : strays.stream()
+                        .map(stray -> below(stray, Objects.requireNonNull(stray.stray), path))
+                        .filter(Objects::nonNull)
+                        .findAny()
+                        .orElse(null);
+    }
+
+    private static @Nullable Node below(Node top, MetroonPath place, MetroonPath path) {
+        if (!path.startsWith(place)) {
             return null;
         }
         List<Octets> names = path.names();
-        Node node = root;
-        for (Octets name : names.subList(rootPath.names().size(), names.size())) {
+        Node node = top;
+        for (Octets name : names.subList(place.names().size(), names.size())) {
             Link link = node.child(name);
             if (link == null) {
-                return strays.stream()
-                        .filter(stray -> Objects.equals(path, stray.stray))
-                        .findAny()
-                        .orElse(null);
+                return null;
             }
             node = link.node;
         }

@@ -32,6 +32,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
 
@@ -268,9 +269,11 @@ public record KernelChecks(
         List<Outcome> found = remote.call(() -> stats(names.stream()
                 .map(link -> cache.path(link.directory).resolve(link.name).ofInode(link.node.inode))
                 .toList()));
+        Consumer<Link> wrong =
+                found.stream().anyMatch(Outcome.Done.class::isInstance) ? cache::outlived : cache::misled;
         for (int i = 0; i < names.size(); i++) {
             if (!(found.get(i) instanceof Outcome.Done)) {
-                cache.misled(names.get(i));
+                wrong.accept(names.get(i));
             }
         }
     }

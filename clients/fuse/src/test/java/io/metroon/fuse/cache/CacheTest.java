@@ -34,6 +34,7 @@ class CacheTest {
     private static final int BYTES_MAX = 100_000;
 
     private final List<String> dropped = new ArrayList<>();
+    private final List<Octets> goneNames = new ArrayList<>();
     private final Cache cache = new Cache(
             MetroonPath.of("/m"),
             directory(1),
@@ -54,6 +55,9 @@ class CacheTest {
                 @Override
                 public void name(Node node, NodeRecords.Name name, boolean gone) {
                     dropped.add("name " + name.name());
+                    if (gone) {
+                        goneNames.add(name.name());
+                    }
                 }
 
                 @Override
@@ -413,6 +417,46 @@ class CacheTest {
         assertThat(dropped).contains("name a");
         tell(Kind.DELETED, "/m/z", null, 0, directory(7));
         assertThat(cache.isGone(node)).isTrue();
+    }
+
+    @Test
+    void aRemovalBelowADirectoryThatWasFollowedSo_outdatesItsParent() {
+        Node moved = cache.found(root, A, directory(2), cache.ticket()).node();
+        cache.found(moved, B, directory(3), cache.ticket());
+
+        tell(Kind.MOVED, "/m/a", "/m/x/y/a", 8, directory(2, 2));
+        tell(Kind.DELETED, "/m/x/y/a/b/f", null, 0, file(4, 1));
+
+        assertThat(dropped).contains("attributes 3");
+    }
+
+    @Test
+    void anAnswerThatAMoveHasOvertaken_doesNotBringTheOldPathBack() {
+        Node moved = cache.found(root, A, directory(2), cache.ticket()).node();
+        Ticket before = cache.ticket();
+
+        tell(Kind.MOVED, "/m/a", "/m/b", 1, directory(2, 2));
+        cache.found(root, A, directory(2), before);
+
+        assertThat(cache.path(moved)).hasToString("/m/b");
+    }
+
+    /** The kernel detaches the mounts below a name that is gone. */
+    @Test
+    void aDirectoryThatIsRolledBack_isNotGone() {
+        cache.found(root, A, directory(2), cache.ticket());
+        cache.found(root, B, directory(3), cache.ticket());
+        MetroonPath path = MetroonPath.of("/m/a");
+
+        cache.told(
+                ++revision,
+                List.of(
+                        new Change(Kind.DELETED, MetroonPath.of("/m/b"), null, 0, directory(3), false),
+                        new Change(Kind.DELETED, path, null, 0, directory(2, 11), false),
+                        new Change(Kind.MOVED, null, path, 1, directory(2, 11), false)));
+
+        assertThat(dropped).contains("name a");
+        assertThat(goneNames).containsExactly(B);
     }
 
     @Test
