@@ -216,9 +216,12 @@ final class WriteQueue {
             baseVersion = listener.known().contentVersion();
         }
         seen = buffer.isEmpty() ? asOf : Math.min(seen, asOf);
-        writer = handle;
+        // The cluster begins a version for the first write of an open, so that must not travel under an earlier one.
+        if (writer == null || buffer.isEmpty() || handle.id().id() > writer.id().id()) {
+            writer = handle;
+        }
         for (Range full : buffer.put(offset, from, length)) {
-            requests.add(new Request(handle, seen, List.of(full), Attributes.NONE, List.of()));
+            requests.add(new Request(writer, seen, List.of(full), Attributes.NONE, List.of()));
         }
         if (buffer.ranges().size() >= BATCH_RANGES_MAX || buffer.bytes() >= 2L * budget.runBytes) {
             seal();

@@ -26,6 +26,7 @@ import io.metroon.client.RangeLock;
 import io.metroon.client.RefusedException;
 import io.metroon.client.Stat;
 import io.metroon.client.UnavailableException;
+import io.metroon.client.Versions;
 import io.metroon.embedded.InMemoryNode;
 import io.metroon.embedded.Lapses;
 import io.metroon.testing.Relay;
@@ -126,6 +127,24 @@ class OpenFilesTest {
 
     private static RangeLock lock(long owner, RangeLock.Type type) {
         return new RangeLock(owner, false, type, 0, 9, 1);
+    }
+
+    @Test
+    void theWriteOfANewOpen_makesAVersion_alsoIfAnEarlierOpenWritesBehindIt() {
+        direct.versions().set(MetroonPath.ROOT, Versions.Settings.of(Versions.State.ENABLED));
+        try (OpenFile first = files.open(A, CREATE)) {
+            first.write(0, text("AAAA"));
+            first.flush();
+            try (OpenFile second = files.open(A, CREATE)) {
+                second.write(0, text("BBBBB"));
+                first.write(5, text("x"));
+            }
+        }
+
+        assertThat(direct.versions()
+                        .list(A)
+                        .map(version -> version.stat().orElseThrow().size()))
+                .containsExactly(6L, 4L);
     }
 
     @Test

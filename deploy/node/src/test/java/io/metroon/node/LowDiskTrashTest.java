@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.metroon.node.config.NodeConfig;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
+import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.awaitility.Awaitility;
@@ -36,6 +37,31 @@ class LowDiskTrashTest {
                 nodes.deploy(new NodeConfig(1, node.data(), node.members(), Integer.MAX_VALUE, null, node.content()));
 
         soon.until(() -> nodes.send(node, "GET", "/v1/trash").body().contains("\"items\":[]"));
+        vertx.undeploy(low).await();
+    }
+
+    @Test
+    void aRestoreThatALowDiskHasPaused_isAnAlarm(Vertx vertx, @TempDir Path directory) throws Exception {
+        InProcessNodes nodes = new InProcessNodes(vertx, directory);
+        NodeConfig node = nodes.found(1).get(0);
+        String deployed = nodes.deploy(node);
+        ConditionFactory soon = Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions();
+        soon.until(() -> nodes.send(node, "PUT", "/v1/content/f", "1").statusCode() < 300);
+        // Each round doubles the tree. The last ones return at once, and leave far more than a node writes while it
+        // stops.
+        for (int round = 0; round < 15; round++) {
+            HttpResponse<String> taken = nodes.send(node, "POST", "/v1/snapshots/?name=s" + round);
+            assertThat(taken.statusCode()).as(taken.body()).isEqualTo(201);
+            String restore = "{\"from\":\"/.snapshot/s%s\",\"to\":\"/c%s\"}".formatted(round, round);
+            HttpResponse<String> restored = nodes.send(node, "POST", "/v1/restore", restore);
+            assertThat(restored.statusCode()).as(restored.body()).isLessThan(300);
+        }
+        vertx.undeploy(deployed).await();
+
+        String low =
+                nodes.deploy(new NodeConfig(1, node.data(), node.members(), Integer.MAX_VALUE, null, node.content()));
+
+        soon.until(() -> nodes.send(node, "GET", "/v1/cluster").body().contains("a large restore is paused"));
         vertx.undeploy(low).await();
     }
 

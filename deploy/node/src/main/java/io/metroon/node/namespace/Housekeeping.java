@@ -34,6 +34,8 @@ public final class Housekeeping implements Runnable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final long RETRY_MILLIS = 15;
     private static final Duration AFTER_REFUSAL = Duration.ofSeconds(5);
+    private static final String PAUSED =
+            "a large restore is paused until the leader's disk has room. Until it ends, its snapshot is not freed, and purges of versions there wait";
 
     private final Namespace namespace;
     private final ReplicatedNamespace service;
@@ -51,6 +53,8 @@ public final class Housekeeping implements Runnable {
     private volatile long lastWritableNanos = System.nanoTime();
 
     private volatile boolean writesStopped;
+
+    private volatile boolean restorePending;
 
     /** Also during the pause: a periodic call would otherwise begin a second series of commands. */
     private boolean underWay;
@@ -128,8 +132,8 @@ public final class Housekeeping implements Runnable {
         // Each log entry that is no step stands for a request, at any node.
         pace.sample(System.nanoTime(), namespace.revision() - steps + service.operationsWithoutEntries());
         int entries = pace.entries(needsRoom());
-        boolean restores =
-                leads && !needsRoom() && namespace.isRestoring() && !restoring.isRefusedWithin(AFTER_REFUSAL);
+        restorePending = leads && namespace.isRestoring();
+        boolean restores = restorePending && !needsRoom() && !restoring.isRefusedWithin(AFTER_REFUSAL);
         // A refused or lost proposal is repeated at the next call.
         if (leads && mayRaiseLevel()) {
             raiseLevel();
@@ -181,9 +185,10 @@ public final class Housekeeping implements Runnable {
 
     /** Alarms for the operator, a sentence each. One ends when its work succeeds, or is no longer tried here. */
     public List<String> alarms() {
-        return Stream.of(restoring, freeing)
+        Stream<String> refused = Stream.of(restoring, freeing)
                 .filter(duty -> duty.isRefusedWithin(AFTER_REFUSAL.multipliedBy(3)))
-                .flatMap(duty -> Stream.ofNullable(duty.alarm))
+                .flatMap(duty -> Stream.ofNullable(duty.alarm));
+        return Stream.concat(refused, Stream.ofNullable(restorePending && leads() && needsRoom() ? PAUSED : null))
                 .toList();
     }
 

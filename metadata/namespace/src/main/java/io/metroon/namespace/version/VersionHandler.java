@@ -37,7 +37,10 @@ public record VersionHandler(Tree tree, VersionStore store) {
                 Objects.requireNonNullElse(change.lockMillis(), before.lockMillis()));
         requireLegal(change, after);
         if (before.isOn()) {
-            new Versions(tree).requireWritten(top, path);
+            // Limits apply to versions only once these are written, and may be the way to the space that this needs.
+            if (after.state() != before.state() || change.lockMode() != null || change.lockMillis() != null) {
+                new Versions(tree).requireWritten(top, path);
+            }
         } else if (after.isOn()) {
             requireFree(path, top);
             if (top == TreeView.ROOT) {

@@ -367,14 +367,8 @@ public final class VersionStore {
         new VersionLocks(tree, version.top())
                 .requireRemovable(FilePath.ROOT, version.info().lock(), false);
         RowKey gap = new VersionKey.KeyCompleteSince(version.top(), version.key());
-        long since = Math.max(rows.number(gap), version.untilNanos());
-        rows.remove(gap);
+        rows.putNumber(gap, Math.max(rows.number(gap), version.untilNanos()));
         free(version);
-        if (versions.of(version.top(), version.key()).hasNext()) {
-            rows.putNumber(gap, since);
-        } else {
-            noteGap(version.top(), since);
-        }
     }
 
     /** Gives the old version {@code null} of a key its ordinary id, so that there can be a new one. */
@@ -432,9 +426,12 @@ public final class VersionStore {
     private void free(OldVersion version) {
         Inode inode = version.inode();
         rows.remove(version.rowKey());
-        // It may be the last that leads a restore to the gap of its key.
-        noteGap(version.top(), versions.completeSince(version.top(), version.key()));
-        rows.remove(new VersionKey.KeyCompleteSince(version.top(), version.key()));
+        long since = versions.completeSince(version.top(), version.key());
+        // Only the versions of a key lead a restore to its gap.
+        if (since != 0 && !versions.of(version.top(), version.key()).hasNext()) {
+            noteGap(version.top(), since);
+            rows.remove(new VersionKey.KeyCompleteSince(version.top(), version.key()));
+        }
         if (inode.isDirectory()) {
             rows.remove(new VersionKey.QuotaOf(version.storage().body()));
         }

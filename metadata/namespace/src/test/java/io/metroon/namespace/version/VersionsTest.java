@@ -832,6 +832,42 @@ class VersionsTest {
     }
 
     @Test
+    void aBusyFile_keepsItsGapToItself_whenOneOfItsVersionsIsDeleted() {
+        tester.must(History.limit("/v", 0, 2), content("/v/busy", "a"), directory("/v/d"));
+        long then = root.moment();
+        tester.must(
+                content("/v/busy", "b"), content("/v/busy", "c"), content("/v/busy", "d"), content("/v/d/new", "x"));
+        tester.pass(5_000);
+
+        deleteById("/v/busy", 1);
+
+        assertThat(root.restore("/v/d", then).removed()).isOne();
+        assertThat(root.restore("/v", then).complete()).isFalse();
+    }
+
+    /** A low disk pauses the restore, and must be able to lose versions. */
+    @Test
+    void whileALargeRestoreIsUnwritten_tighterLimitsRemoveVersions() {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(
+                directory("/p"), History.on("/p"), directory("/p/d"), content("/p/d/a", "1"), content("/p/d/b", "1"));
+        List.of("1", "2", "3", "4").forEach(text -> small.must(content("/p/f", text)));
+        small.must(Tester.take("/p", "s"), RestoreTest.restore("/p/.snapshot/s/d", "/p/copy"));
+        assertThat(small.refused(History.turn("/p", VersionSettings.State.SUSPENDED))
+                        .code())
+                .isEqualTo(ErrorCode.EBUSY);
+
+        small.must(History.limit("/p", 0, 1));
+        for (int step = 0; step < 10; step++) {
+            small.stampMillis += 5_000;
+            small.must(new Command.Reclaim(100, 0, false));
+        }
+
+        assertThat(small.namespace.isRestoring()).isTrue();
+        assertThat(small.namespace.versions().usage().files()).isOne();
+    }
+
+    @Test
     void aWriteWhileSuspended_leavesTheOriginal() {
         tester.must(
                 directory("/w"),
