@@ -22,6 +22,9 @@ maintenance: false
 # Starts nodes on copies of their volumes, as Velero makes them. Only if all were copied while no node ran.
 moved: false
 
+# How long the hook may take, which counts all chunks for each node that leaves. Keep it below Helm's --timeout.
+hookSeconds: 280
+
 # A secret with ca.crt, ca.key and secret, as "metroon config secrets" makes them. Default: RELEASE-cluster, made once.
 existingSecret: ""
 

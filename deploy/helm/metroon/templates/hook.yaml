@@ -52,7 +52,7 @@ kind: Job
 spec:
   backoffLimit: 0
   # Less than Helm waits: it must not remove members after Helm has given up.
-  activeDeadlineSeconds: 280
+  activeDeadlineSeconds: {{ .Values.hookSeconds | default 280 | int }}
   ttlSecondsAfterFinished: 600
   template:
     {{- include "metroon.job" (list . "hook") | nindent 4 }}

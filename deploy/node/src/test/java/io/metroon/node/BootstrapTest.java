@@ -1,10 +1,12 @@
 package io.metroon.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.consensus.epoch.EpochConfig;
 import io.metroon.node.bootstrap.ClusterSecrets;
+import io.metroon.node.bootstrap.Shrink;
 import io.metroon.node.bootstrap.Startup;
 import io.metroon.node.config.Address;
 import io.metroon.node.config.ClusterBootstrap;
@@ -61,13 +63,16 @@ class BootstrapTest {
     private final Map<String, String> acknowledged = new HashMap<>();
 
     private String learners = "";
+    private String thirdHost = Address.LOOPBACK;
 
     private record Running(Vertx vertx, Thread thread, FutureTask<Void> start) {}
 
     private void plan(EpochConfig.Engine engine, Instant until) throws IOException {
         List<NodeConfig.Addresses> members = IntStream.range(0, 3)
                 .mapToObj(i -> new NodeConfig.Addresses(
-                        i + 1, Address.loopback(port + i), Address.loopback(port + i + Ports.PEER_OFFSET)))
+                        i + 1,
+                        new Address(i == 2 ? thirdHost : Address.LOOPBACK, port + i),
+                        Address.loopback(port + i + Ports.PEER_OFFSET)))
                 .toList();
         new Founding(new ClusterBootstrap(members, engine), until).write(root.resolve(Founding.NAME));
         for (int node = 1; node <= 3; node++) {
@@ -193,6 +198,29 @@ class BootstrapTest {
         assertThat(startAlone("first", true)).isEmpty();
         assertThat(startAlone("first", false)).isEmpty();
         assertThat(startAlone("second", true)).contains("its secrets belong to a cluster");
+    }
+
+    private List<Integer> shrinkTo(String hosts) throws Exception {
+        NodeSettings settings = NodeSettings.read(
+                root.resolve("1.yaml"),
+                Map.of("data", root.resolve("shrink").toString()),
+                Map.of("METROON_BOOTSTRAP", "true", "METROON_HOSTS", hosts));
+        return Shrink.run(Objects.requireNonNull(running.get(1)).vertx(), settings, Duration.ZERO, line -> {});
+    }
+
+    @Test
+    void aShrink_removesNoNodeThatIsNamedToStay() throws Exception {
+        thirdHost = "127.0.0.3";
+        plan(EpochConfig.Engine.PAXOS, Instant.now().plusSeconds(3_600));
+        start(1, 2, 3);
+        write(1);
+
+        assertThatIOException()
+                .isThrownBy(() -> shrinkTo("127.0.0.1,127.0.0.3"))
+                .withMessageContaining("in place 2, but that is node 3");
+
+        assertThat(shrinkTo("127.0.0.1,localhost")).containsExactly(1, 2);
+        requireAll(2);
     }
 
     static LongStream seeds() {

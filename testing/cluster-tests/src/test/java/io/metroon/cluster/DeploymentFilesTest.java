@@ -40,6 +40,7 @@ class DeploymentFilesTest {
             assertThat(run(template + values + " | node schemas.mjs").lines())
                     .contains("StatefulSet", "Service", "PodDisruptionBudget");
         }
+        assertThat(run(template + "hookSeconds=7000")).contains("activeDeadlineSeconds: 7000\n");
         String secrets = "'extraVolumes[0].name=s3,extraVolumes[0].secret.secretName=s3,extraVolumeMounts[0].name=s3,"
                 + "extraVolumeMounts[0].mountPath=/etc/s3,envFrom[0].secretRef.name=keys'";
         assertThat(run(template + secrets + " | tee objects | node schemas.mjs; cat objects"))

@@ -27,6 +27,8 @@ record NodeGuards(Release release, Installed installed, Nodes nodes) {
             // The list changes no member's role, so those in it may be voters.
             requireSafeRestarts(Set.of());
             requireSafeRestarts(actualLearners());
+        }
+        if (!release.maintenance()) {
             requirePodsForMembers();
         }
         requireRoles();
@@ -105,7 +107,7 @@ record NodeGuards(Release release, Installed installed, Nodes nodes) {
                 .collect(Collectors.toSet());
     }
 
-    /** An installation for maintenance may have fewer nodes than its volumes. Those without pods still count for the quorum. */
+    /** After {@code kubectl scale} or an installation for maintenance, members may lack pods. They still count for the quorum, and no shrink removes them. */
     private void requirePodsForMembers() throws LocalClusterException {
         if (release.nodes() >= installed.nodes()
                 && installed.claims().higherKey(release.nodes()) != null

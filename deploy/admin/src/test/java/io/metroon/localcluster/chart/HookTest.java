@@ -302,6 +302,7 @@ class HookTest implements Nodes {
         passes("maintenance: true");
         run(3, "");
         refuses("nodes=5", "checksum: other");
+        refuses("nodes=5", "");
         passes("nodes: 5");
         members.keySet().removeAll(List.of(4, 5));
         passes("checksum: other");

@@ -24,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -54,7 +55,8 @@ public final class Shrink {
      */
     public static List<Integer> run(Vertx vertx, NodeSettings settings, Duration drain, Consumer<String> progress)
             throws ConfigException, IOException, InterruptedException {
-        return of(vertx, settings, progress).run(drain);
+        return of(vertx, settings, progress)
+                .run(drain, Objects.requireNonNull(settings.container()).hosts());
     }
 
     /**
@@ -106,35 +108,61 @@ public final class Shrink {
                 new MembersClient(vertx, container.plan().keys(vertx, settings.config())), container.nodes(), progress);
     }
 
-    private List<Integer> run(Duration drain) throws IOException, InterruptedException {
-        retry(this::current);
-        EpochConfig epoch = current().epoch();
-        List<Peer> leaving = epoch.members().stream()
-                .filter(member -> member.node() > staying.size())
-                .map(member -> new Peer(member.node(), Address.parse(member.httpAddress())))
-                .toList();
-        if (!leaving.isEmpty()) {
-            for (NodeConfig.Addresses node : staying) {
-                if (epoch.member(node.node())
-                        .filter(member -> member.role() == Member.Role.LEARNER)
-                        .isEmpty()) {
-                    retry(() -> requireVoter(new Peer(node.node(), node.http())));
-                }
+    private List<Integer> run(Duration drain, List<NodeConfig.Addresses> named)
+            throws IOException, InterruptedException {
+        // A container that starts meanwhile may join.
+        while (true) {
+            retry(this::current);
+            EpochConfig epoch = current().epoch();
+            List<Peer> leaving = epoch.members().stream()
+                    .filter(member -> member.node() > staying.size())
+                    .map(member -> new Peer(member.node(), Address.parse(member.httpAddress())))
+                    .toList();
+            if (leaving.isEmpty()) {
+                return epoch.members().stream().map(Member::node).toList();
             }
-            List<Peer> running = leaving.stream().filter(this::drains).toList();
-            TimeUnit.MILLISECONDS.sleep(drain.toMillis());
-            // Those that are down first: the quorum may need the others until then.
-            for (Peer peer : leaving.stream()
-                    .sorted(Comparator.comparing(running::contains))
-                    .toList()) {
-                retry(() -> remove(peer));
-                if (running.contains(peer)) {
-                    retry(() -> requireReleased(peer));
+            requireNotNamed(leaving, named);
+            removeAll(epoch, leaving, drain);
+        }
+    }
+
+    /** A host's place in the list is its number, so one that is left out of the middle would stay instead of the last. */
+    private void requireNotNamed(List<Peer> leaving, List<NodeConfig.Addresses> named) throws IOException {
+        for (NodeConfig.Addresses entry : named) {
+            String host = entry.http().host();
+            for (Peer peer : leaving) {
+                if (host.equalsIgnoreCase(peer.http().host())
+                        && !host.equalsIgnoreCase(
+                                staying.get(entry.node() - 1).http().host())) {
+                    throw new IOException(
+                            "METROON_HOSTS has " + host + " in place " + entry.node() + ", but that is node "
+                                    + peer.node()
+                                    + ". Only the highest numbers can leave this way: use \"metroon members remove\" for others");
                 }
-                progress.accept("Removed node " + peer.node());
             }
         }
-        return current().epoch().members().stream().map(Member::node).toList();
+    }
+
+    private void removeAll(EpochConfig epoch, List<Peer> leaving, Duration drain)
+            throws IOException, InterruptedException {
+        for (NodeConfig.Addresses node : staying) {
+            if (epoch.member(node.node())
+                    .filter(member -> member.role() == Member.Role.LEARNER)
+                    .isEmpty()) {
+                retry(() -> requireVoter(new Peer(node.node(), node.http())));
+            }
+        }
+        List<Peer> running = leaving.stream().filter(this::drains).toList();
+        TimeUnit.MILLISECONDS.sleep(drain.toMillis());
+        // Those that are down first: the quorum may need the others until then.
+        for (Peer peer :
+                leaving.stream().sorted(Comparator.comparing(running::contains)).toList()) {
+            retry(() -> remove(peer));
+            if (running.contains(peer)) {
+                retry(() -> requireReleased(peer));
+            }
+            progress.accept("Removed node " + peer.node());
+        }
     }
 
     /** A node whose epoch is in force, since it has just made a linearizable read. */
