@@ -61,6 +61,11 @@ public final class HeldLock implements AutoCloseable {
         private Duration passed() {
             return Duration.ofNanos(System.nanoTime() - nanos);
         }
+
+        /** By the clock that has run further. */
+        Duration passed(LongSupplier wallClock) {
+            return Collections.max(List.of(passed(), Duration.ofMillis(wallClock.getAsLong() - wallMillis)));
+        }
     }
 
     private HeldLock(
@@ -129,7 +134,7 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /** Why the lock is gone, if a failed extension or release says that it is. */
-    private static @Nullable End gone(Throwable failure) {
+    static @Nullable End gone(Throwable failure) {
         if (!(failure instanceof RefusedException refused)) {
             return null;
         }
@@ -144,10 +149,8 @@ public final class HeldLock implements AutoCloseable {
         return Duration.ofMillis(wallMillis.getAsLong() - since.wallMillis);
     }
 
-    /** By the clock that has run further. */
     private Duration timeLeft() {
-        Term last = term;
-        Duration left = lock.ttl().minus(Collections.max(List.of(last.passed(), passedByWallClock(last))));
+        Duration left = lock.ttl().minus(term.passed(wallMillis));
         return left.isNegative() ? Duration.ZERO : left;
     }
 
@@ -195,7 +198,7 @@ public final class HeldLock implements AutoCloseable {
     }
 
     /**
-     * Whether this lock has time {@link #remaining}. It ends early if its entry is deleted or moved, if it is released by its
+     * Whether this lock has time {@link #remaining}. It ends early if its path leads elsewhere, as after a delete or move, if it is released by its
      * token, or in rare cases after a node has restarted; this shows only at the next extension.
      */
     public boolean isHeld() {

@@ -131,7 +131,10 @@ public final class Locks {
         for (int millis = PAUSE_MILLIS_MIN; ; millis = Math.min(2 * millis, PAUSE_MILLIS_MAX)) {
             HeldLock.Term term = new HeldLock.Term(wallMillis.getAsLong());
             try {
-                return new Taken(read(Pending.await(() -> operations.lock("POST", path, "", request))), term);
+                Lock lock = read(Pending.await(() -> operations.lock("POST", path, "", request)));
+                return term.passed(wallMillis).compareTo(lock.ttl()) < 0
+                        ? new Taken(lock, term)
+                        : confirmed(path, lock, wallMillis);
             } catch (RefusedException refused) {
                 Duration waited = Duration.ofNanos(System.nanoTime() - beginNanos);
                 if (!refused.isLocked() || waited.compareTo(options.waitMax()) >= 0) {
@@ -140,6 +143,23 @@ public final class Locks {
             }
             pause(path, millis);
         }
+    }
+
+    /** For an answer that comes after the lock's time, as that to a retry can. Another may have the lock by then. */
+    private Taken confirmed(MetroonPath path, Lock lock, LongSupplier wallMillis) {
+        HeldLock.Term term = new HeldLock.Term(wallMillis.getAsLong());
+        try {
+            JsonNode unused = Pending.await(() -> extend(path, lock));
+            if (term.passed(wallMillis).compareTo(lock.ttl()) < 0) {
+                return new Taken(lock, term);
+            }
+        } catch (RefusedException refused) {
+            if (HeldLock.gone(refused) == null) {
+                throw refused;
+            }
+        }
+        throw new RefusedException(
+                ErrorCode.ELOCKED, 423, path, path + ": the lock's time was up when its answer came");
     }
 
     private static void pause(MetroonPath path, int millisMax) {

@@ -1,6 +1,7 @@
 package io.metroon.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.client.loopback.Fault;
@@ -9,7 +10,9 @@ import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +56,26 @@ class HeldLockTest {
 
             assertThat(lock.isHeld()).isFalse();
             assertThat(lock.release()).isEqualTo(HeldLock.End.EXPIRED);
+        }
+    }
+
+    @Test
+    void aLockThatHasExpiredWhenItsAnswerComes_isNotHandedOut() {
+        try (LoopbackCluster cluster = LoopbackCluster.start(1);
+                MetroonClient client = connect(cluster)) {
+            AtomicInteger readings = new AtomicInteger();
+            LongSupplier suspendedWhileAsking = () -> {
+                if (readings.incrementAndGet() == 2) {
+                    cluster.node(1).refuse(1, 412, "ECONDITION");
+                    wallMillis.addAndGet(Duration.ofHours(2).toMillis());
+                }
+                return wallMillis.get();
+            };
+
+            assertThatExceptionOfType(RefusedException.class)
+                    .isThrownBy(() ->
+                            client.blocking().locks().hold(MetroonPath.of("/f"), FOR_AN_HOUR, suspendedWhileAsking))
+                    .matches(RefusedException::isLocked);
         }
     }
 

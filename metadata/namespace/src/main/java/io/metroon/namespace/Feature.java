@@ -160,7 +160,9 @@ public enum Feature {
     /** A restore in place frees the directories that it replaces before the quotas are checked. */
     FREEING_RESTORES(14),
     /** The quota of a deleted directory refuses no change of the entries that are left. */
-    ENDED_QUOTAS(14);
+    ENDED_QUOTAS(14),
+    /** Removing a name of a file with several needs each exclusive lock on the file or above that name. */
+    LINKED_REMOVALS(14);
 
     private final int level;
 

@@ -57,15 +57,14 @@ public final class LockRules {
             return;
         }
         if (locks.isLinked(place)) {
-            requireNamedUnderAllNames(place);
+            requireEachExclusive(place, locks.coveringAnyName(place));
         } else {
             requireNamed(locks.covering(place));
         }
     }
 
     /** Two directories with names of one file can both be locked exclusively. A change then needs both locks. */
-    private void requireNamedUnderAllNames(LookupResult place) {
-        Iterable<LockRow> all = locks.coveringAnyName(place);
+    private void requireEachExclusive(LookupResult place, Iterable<LockRow> all) {
         LockRow missing = unnamed(all);
         for (Iterator<LockRow> rest = all.iterator(); missing == null && rest.hasNext(); ) {
             LockRow held = rest.next();
@@ -97,6 +96,10 @@ public final class LockRules {
             return;
         }
         requireNamed(locks.covering(place));
+        if (inode.isLinked() && tree.has(Feature.LINKED_REMOVALS)) {
+            // The removal ends a lock that was taken by another name.
+            requireEachExclusive(place, locks.covering(place));
+        }
         requireNamed(locks.covering(LookupResult.itself(place.path(), place.directory())));
         Iterator<LockRow> below = inode.isDirectory()
                 ? locks.below(inode.number())

@@ -87,6 +87,16 @@ class LinkedLockTest {
     }
 
     @Test
+    void theHolderOfADirectory_doesNotEndTheLockOfAFileByRemovingAnotherName() {
+        tester.must(lock("/out/f"), lock("/jobs"));
+
+        assertThat(tester.refused(new Guard(List.of("/jobs"), List.of()).around(delete("/jobs/in/f")))
+                        .path())
+                .isEqualTo(path("/out/f"));
+        tester.must(new Guard(List.of("/jobs", "/out/f"), List.of()).around(delete("/jobs/in/f")));
+    }
+
+    @Test
     void aNameInTheTrash_isNotBelowTheLock() {
         tester.must(deleteAll("/jobs/in"), lock("/jobs"), content("/out/f", "new"));
     }
