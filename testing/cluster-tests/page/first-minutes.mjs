@@ -43,11 +43,22 @@ await inBrowser(pictures, {}, async ({ page, devtools, view, link, button }) => 
   await view("1-cluster");
 
   await makeDirectory("plans & pictures");
-  for (const type of ["dragEnter", "dragOver", "drop"]) {
-    await devtools.send("Input.dispatchDragEvent", { type, x: 600, y: 400, data: { items: [], files: [resolve("project")], dragOperationsMask: 1 } });
-  }
+  const drop = async () => {
+    for (const type of ["dragEnter", "dragOver", "drop"]) {
+      await devtools.send("Input.dispatchDragEvent", { type, x: 600, y: 400, data: { items: [], files: [resolve("project")], dragOperationsMask: 1 } });
+    }
+  };
+  await drop();
   await shows("3 of 3 files");
   await press("Close");
+
+  await page.route("**/plan.txt", (route) => route.fulfill({ status: 507, json: { code: "EDQUOT", detail: "no room" } }));
+  await drop();
+  await button("Replace 2 existing").click();
+  await shows("2 of 3 files");
+  await shows("plan.txt: no room");
+  await press("Close");
+  await page.unroute("**/plan.txt");
   await link("project/").click();
   await link("plan.txt").waitFor();
   await view("2-files");

@@ -27,8 +27,8 @@ export function useRepeated(task, millis, inputs = []) {
   }, inputs);
 }
 
-/** A modal dialog. Escape, a click on `Cancel` and `onClose` close it. */
-export function Dialog({ title, onClose, children }) {
+/** A modal dialog. Escape, a click on `Cancel` and `onClose` close it; Escape not while it `isBusy`. */
+export function Dialog({ title, onClose, isBusy = false, children }) {
   const dialog = useRef(null);
   // At once: until then its buttons exist, but lose the keys that are pressed.
   useLayoutEffect(() => dialog.current.showModal(), []);
@@ -36,7 +36,7 @@ export function Dialog({ title, onClose, children }) {
   const closed = () => dialog.current?.isConnected && onClose();
   return h(
     "dialog",
-    { ref: dialog, onClose: closed, "aria-label": title },
+    { ref: dialog, onClose: closed, closedby: isBusy ? "none" : "closerequest", "aria-label": title },
     h("article", null, h("header", null, h("strong", null, title)), children),
   );
 }

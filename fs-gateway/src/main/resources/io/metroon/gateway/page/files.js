@@ -104,27 +104,28 @@ async function store(directory, items, replaces, report) {
 function Upload({ directory, items, onClose }) {
   const [state, setState] = useState({ total: 0, sent: 0, done: 0, of: items.length, failed: [] });
   const [isOver, setOver] = useState(false);
-  const run = async (some, replaces) => {
+  const run = async (some, replaces, others) => {
     setOver(false);
-    await store(directory, some, replaces, setState);
+    await store(directory, some, replaces, (now) => setState({ ...now, of: now.of + others.filter(({ item }) => item !== undefined).length, failed: [...others, ...now.failed] }));
     setOver(true);
   };
   useEffect(() => {
-    run(items, false);
+    run(items, false, []);
   }, []);
   const existing = state.failed.filter((failure) => failure.exists);
+  const refused = state.failed.filter((failure) => !failure.exists);
   return h(
     Dialog,
-    { title: isOver ? "Uploaded" : "Uploading", onClose },
+    { title: isOver ? "Uploaded" : "Uploading", onClose, isBusy: !isOver },
     progress({ "aria-label": "Bytes sent", max: Math.max(1, state.total), value: state.total === 0 ? 1 : state.sent }),
     p({ role: "status" }, `${count(state.done)} of ${count(state.of)} files, ${bytes(state.sent)} of ${bytes(state.total)}`),
-    state.failed.slice(0, 20).map(({ path, exists, why }) => p({ class: "failure" }, `${path}: ${exists ? "exists already" : why}`)),
+    [...refused, ...existing].slice(0, 20).map(({ path, exists, why }) => p({ class: "failure" }, `${path}: ${exists ? "exists already" : why}`)),
     state.failed.length > 20 && p(null, `and ${count(state.failed.length - 20)} more`),
     footer(
       null,
       isOver &&
         existing.length > 0 &&
-        button({ class: "secondary", onClick: () => run(existing.map(({ item }) => item), true) }, `Replace ${count(existing.length)} existing`),
+        button({ class: "secondary", onClick: () => run(existing.map(({ item }) => item), true, refused) }, `Replace ${count(existing.length)} existing`),
       button({ onClick: onClose, disabled: !isOver }, "Close"),
     ),
   );
@@ -191,6 +192,9 @@ export function Files({ path, cluster }) {
   const dropped = async (event) => {
     event.preventDefault();
     setOver(false);
+    if (uploads !== null) {
+      return;
+    }
     const items = [...event.dataTransfer.items].map((item) => item.webkitGetAsEntry()).filter((item) => item !== null);
     setUploads((await Promise.all(items.map((item) => filesOf(item)))).flat());
   };
@@ -203,7 +207,9 @@ export function Files({ path, cluster }) {
     {
       onDragOver: (event) => {
         event.preventDefault();
-        setOver(true);
+        // The dialog of an upload is in this section, and takes no further one.
+        event.dataTransfer.dropEffect = uploads === null ? "copy" : "none";
+        setOver(uploads === null);
       },
       onDragLeave: () => setOver(false),
       onDrop: dropped,
