@@ -118,7 +118,7 @@ class CommandLineTest {
         String address = metroon.cluster().node(1).url().substring("http://".length());
         Files.writeString(
                 data.resolve("cluster.json"),
-                "{\"id\":\"x\",\"engine\":\"paxos\",\"nodes\":[{\"id\":1,\"http\":\"" + address + "\",\"pid\":1}]}");
+                "{\"engine\":\"paxos\",\"nodes\":[{\"id\":1,\"http\":\"" + address + "\",\"pid\":1}]}");
         assertThat(metroon.runWith(Map.of(), "mkdir", "/there")).isZero();
         assertThat(metroon.runWith(Map.of(), "ls", "--data", data.toString(), "/"))
                 .isZero();

@@ -158,7 +158,7 @@ public record ClusterDirectory(Path path) {
             LocalTrees.delete(entry);
         }
         Files.deleteIfExists(path.resolve(ClusterFile.NAME));
-        Files.deleteIfExists(path.resolve(LOCK));
+        deleteLock();
         if (!isVacant()) {
             return "Deleted the cluster in " + display() + ", and kept what is not Metroon's: " + listing();
         }
@@ -167,6 +167,10 @@ public record ClusterDirectory(Path path) {
         }
         Files.delete(path);
         return "Deleted " + display();
+    }
+
+    void deleteLock() throws IOException {
+        Files.deleteIfExists(path.resolve(LOCK));
     }
 
     private static boolean isOwn(Path entry) {

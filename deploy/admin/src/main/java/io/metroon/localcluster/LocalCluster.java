@@ -11,6 +11,7 @@ import io.metroon.node.config.EncryptionSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.config.NodeConfigFile;
 import io.metroon.node.config.NodeDirectory;
+import io.metroon.node.config.S3ServerSettings;
 import io.metroon.node.config.TlsFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -348,33 +349,47 @@ public final class LocalCluster {
         }
     }
 
-    /** A new node gets the sections that should be the same on all nodes from another one. */
+    /** A new node gets the settings of another one. One that is replaced keeps its disks for content, and a port for S3 that was set by hand. */
     private NodeConfig withSharedSettings(NodeConfig fresh) throws IOException {
+        Optional<NodeConfig> replaced = replaced(fresh.data());
         for (NodeConfig.Addresses member : fresh.members()) {
             NodeDirectory home = NodeDirectory.of(directory.path(), member.node());
             if (Files.exists(home.config()) && Files.exists(home.content())) {
                 NodeConfig other = existing(home);
-                NodeConfig shared = new NodeConfig(
+                return new NodeConfig(
                         fresh.node(),
                         fresh.data(),
                         fresh.members(),
-                        fresh.diskHeadroomMib(),
-                        fresh.lease(),
-                        other.content().withDirectories(ownDisks(fresh.data())));
-                shared = other.encryption() == null ? shared : shared.withEncryption(other.encryption());
-                return other.archive() == null ? shared : shared.withArchive(other.archive());
+                        other.diskHeadroomMib(),
+                        other.lease(),
+                        other.content()
+                                .withDirectories(
+                                        replaced.orElse(fresh).content().directories()),
+                        other.http(),
+                        null,
+                        false,
+                        other.archive(),
+                        s3Like(other.s3(), replaced.orElse(fresh).s3()),
+                        other.encryption());
             }
         }
         return fresh;
     }
 
-    /** A node that is replaced keeps its disks for content. */
-    private static List<Path> ownDisks(Path home) {
+    /** Only the port of a replaced node stays: its paths may lead through a directory that is about to be deleted. */
+    private @Nullable S3ServerSettings s3Like(@Nullable S3ServerSettings other, @Nullable S3ServerSettings replaced)
+            throws IOException {
+        if (other == null || new LocalS3(directory).givesPorts()) {
+            return other;
+        }
+        return replaced == null ? null : other.at(replaced.port());
+    }
+
+    private static Optional<NodeConfig> replaced(Path home) {
         try {
-            NodeDirectory before = new NodeDirectory(home.resolveSibling(home.getFileName() + ".old"));
-            return existing(before).content().directories();
+            return Optional.of(existing(new NodeDirectory(home.resolveSibling(home.getFileName() + ".old"))));
         } catch (IOException none) {
-            return List.of();
+            return Optional.empty();
         }
     }
 

@@ -170,6 +170,9 @@ public final class LocalMembers {
         if (isMember(number)) {
             progress.accept(loss.leave(client, number, agreed -> agreed.removal(number, false), progress)
                     .detail());
+        } else if (require().node(number).isEmpty()
+                && !Files.exists(NodeDirectory.of(directory.path(), number).root())) {
+            throw LocalClusterException.refused("ENOENT", "node " + number + " is not a member");
         }
         Optional<ClusterFile.Node> here = directory.whileLocked(this::require).node(number);
         if (here.isPresent()) {

@@ -31,6 +31,11 @@ record LocalS3(ClusterDirectory directory) {
         }
     }
 
+    /** Whether {@link #addTo} decides the port. */
+    boolean givesPorts() throws IOException {
+        return first().isPresent();
+    }
+
     /** Where a node serves S3, if it does. */
     private Optional<Address> of(int node) throws IOException {
         return first().filter(port -> port > 0).map(port -> UpRequest.http(port, node));

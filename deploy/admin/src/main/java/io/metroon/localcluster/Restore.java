@@ -123,13 +123,11 @@ public record Restore(
     public Restored create(ClusterDirectory target, int nodes, String secret)
             throws IOException, LocalClusterException {
         ClusterFile plan = ClusterFile.plan(new UpRequest(nodes, null, null).checked());
-        if (!target.isVacant()) {
-            throw LocalClusterException.refused(
-                    "ENOTEMPTY", target.path() + " is not empty; restore creates a new cluster");
-        }
+        requireVacant(target);
+        Path place = Files.exists(target.path()) ? replaceable(target.path()) : target.path();
         RestoreSource.State state = backup.verify();
-        Files.createDirectories(Objects.requireNonNull(target.path().getParent()));
-        try (Unfinished building = Unfinished.nextTo(target.path())) {
+        Files.createDirectories(Objects.requireNonNull(place.getParent()));
+        try (Unfinished building = Unfinished.nextTo(place)) {
             Path directory = building.createDirectory();
             ClusterBootstrap founding = new ClusterBootstrap(plan.addresses()).withSecret(secret);
             Map<Integer, NodeDirectory> homes = new TreeMap<>();
@@ -142,11 +140,31 @@ public record Restore(
             Restored restored = format(founding, state, homes, contents, () -> 0);
             plan.identified(founding.cluster().toString()).completed().write(directory);
             PrivateFiles.tighten(building.path(), 1);
-            if (Files.exists(target.path())) {
-                target.delete();
-            }
+            requireVacant(target);
+            // The rename then replaces the directory only if it is still empty.
+            target.deleteLock();
             building.finish();
             return restored;
+        }
+    }
+
+    /** Where an empty directory is. A link to it chooses the disk. */
+    private static Path replaceable(Path directory) throws IOException, LocalClusterException {
+        Path real = directory.toRealPath();
+        Path parent = Objects.requireNonNull(real.getParent());
+        if (!Files.isWritable(parent)
+                || !Files.getAttribute(real, "unix:dev").equals(Files.getAttribute(parent, "unix:dev"))) {
+            throw LocalClusterException.refused(
+                    "EINVAL",
+                    real + " is a mount point, or its parent can't be written: name a new directory inside it");
+        }
+        return real;
+    }
+
+    private static void requireVacant(ClusterDirectory target) throws IOException, LocalClusterException {
+        if (!target.isVacant()) {
+            throw LocalClusterException.refused(
+                    "ENOTEMPTY", target.path() + " is not empty; restore creates a new cluster");
         }
     }
 

@@ -61,8 +61,7 @@ class GoingBackTest {
         }
     }
 
-    @Test
-    void nodesOfARestoredCluster_thatLoseTheirState_getItFromTheLastThatHasIt() throws Exception {
+    private Path emptyBackup() throws Exception {
         Path backup = temporary.resolve("backup");
         try (Machines origin = new Machines(temporary.resolve("origin"), 1)) {
             origin.firstStart(1).init();
@@ -72,6 +71,24 @@ class GoingBackTest {
                 client.blocking().backup(out, true);
             }
         }
+        return backup;
+    }
+
+    @Test
+    void aRestore_deletesNothingThatComesIntoItsDirectoryMeanwhile() throws Exception {
+        Path backup = emptyBackup();
+        Path data = Files.createDirectory(temporary.resolve("data"));
+        Restore restore = new Restore(backup, false, (done, total) -> {
+            boolean unused = data.resolve("precious").toFile().mkdir();
+        });
+
+        assertThatThrownBy(() -> restore.create(ClusterDirectory.of(data), 1)).hasMessageContaining("is not empty");
+        assertThat(data.resolve("precious")).exists();
+    }
+
+    @Test
+    void nodesOfARestoredCluster_thatLoseTheirState_getItFromTheLastThatHasIt() throws Exception {
+        Path backup = emptyBackup();
         try (Machines machines = new Machines(temporary.resolve("restored"), 3)) {
             for (int node = 1; node <= 3; node++) {
                 machines.firstStart(node).restore(new Restore(backup, false, BackupFile.Progress.NONE));

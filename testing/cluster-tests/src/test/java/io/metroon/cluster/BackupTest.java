@@ -90,6 +90,29 @@ class BackupTest {
         refused(new byte[0]);
     }
 
+    @Test
+    void restore_followsALink_andItsCommandsDoNotReachTheOriginal() throws Exception {
+        Path disk = Files.createDirectory(temporary.resolve("disk"));
+        Path link = Files.createSymbolicLink(temporary.resolve("link"), disk);
+        try (TestCluster cluster = TestCluster.start(1)) {
+            cluster.run("touch", "/f");
+            String backup = temporary.resolve("backup").toString();
+            cluster.run("backup", backup);
+            assertThat(Launcher.run("restore", backup, "--data", link.toString(), "--nodes", "1")
+                            .exit())
+                    .isZero();
+            Path file = link.resolve("cluster.json");
+            // As if both had the default port.
+            Files.writeString(file, Files.readString(file).replace(":8420", ":" + cluster.port()));
+
+            Launcher.Result removal = Launcher.run("rm", "/f", "--data", link.toString());
+
+            assertThat(removal.err()).contains("another one has its ports");
+            cluster.run("stat", "/f");
+        }
+        assertThat(disk.resolve("cluster.json")).exists();
+    }
+
     private void refused(byte[] bytes) throws Exception {
         Path damaged = temporary.resolve("damaged");
         Files.write(damaged, bytes);

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.testing.Effort;
+import io.metroon.testing.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,6 +65,33 @@ class MembersTest {
             cluster.run("up", "--http-port", "" + cluster.port(), "--nodes", "" + LEARNER, "--engine", "paxos");
             requireMembers(cluster);
             HistoryCheck.requireSame(model, cluster, 2);
+        }
+    }
+
+    @Test
+    void aNewMember_getsTheSettingsOfTheOthers_andAMistypedNumberIsNotRemoved() throws Exception {
+        int s3Port = Ports.freeBlock(2);
+        try (TestCluster cluster = TestCluster.in(TestCluster.temporaryDirectory(), 1)) {
+            cluster.up("--s3-port", "" + s3Port);
+            Path first = cluster.nodeDirectory(1).resolve("node.yaml");
+            Files.writeString(
+                    first,
+                    Files.readString(first)
+                            .replace("\ns3:\n", "\nhttp:\n  watchersMax: 7\ns3:\n  publicReads: false\n"));
+
+            run(cluster, "members", "add", "--learner");
+
+            assertThat(cluster.nodeDirectory(2).resolve("node.yaml"))
+                    .content()
+                    .contains("publicReads: false", "watchersMax: 7", "port: " + (s3Port + 1));
+            assertThat(Launcher.run(
+                                    "members",
+                                    "remove",
+                                    "22",
+                                    "--data",
+                                    cluster.directory().toString())
+                            .err())
+                    .contains("node 22 is not a member");
         }
     }
 

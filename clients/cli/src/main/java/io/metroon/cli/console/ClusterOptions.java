@@ -1,9 +1,7 @@
 package io.metroon.cli.console;
 
-import com.fasterxml.jackson.core.JsonFactory;
-import com.fasterxml.jackson.core.JsonParser;
-import com.fasterxml.jackson.core.JsonToken;
 import io.metroon.client.MetroonClient;
+import io.metroon.client.RefusedException;
 import io.metroon.client.UnavailableException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -16,7 +14,6 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -156,6 +153,10 @@ public final class ClusterOptions {
             }
             login(builder);
             String unused = listener();
+            Optional<Path> local = directory();
+            if (local.isPresent()) {
+                requireOwnCluster(local.get(), builder);
+            }
             return builder;
         } catch (IllegalArgumentException malformed) {
             throw new ParameterException(command.commandLine(), String.valueOf(malformed.getMessage()));
@@ -335,27 +336,35 @@ public final class ClusterOptions {
     }
 
     private String ofDirectory(Path directory) {
-        Path file = directory.resolve("cluster.json");
-        if (!Files.exists(file)) {
-            if (data != null) {
-                throw new ParameterException(
-                        command.commandLine(),
-                        "no cluster in " + data + "; start one with \"metroon up --data " + data + "\"");
-            }
-            return DEFAULT_ENDPOINT;
+        Optional<LocalNodes> local = LocalNodes.in(directory);
+        if (local.isEmpty() && data != null) {
+            throw new ParameterException(
+                    command.commandLine(),
+                    "no cluster in " + data + "; start one with \"metroon up --data " + data + "\"");
         }
-        // Without an ObjectMapper, whose start takes an eighth of a command's time.
-        try (JsonParser json = new JsonFactory().createParser(file.toFile())) {
-            List<String> urls = new ArrayList<>();
-            String scheme = Files.exists(authorityOf(directory)) ? "https://" : "http://";
-            while (json.nextToken() != null) {
-                if (json.hasToken(JsonToken.VALUE_STRING) && "http".equals(json.currentName())) {
-                    urls.add(scheme + json.getText());
-                }
-            }
-            return urls.isEmpty() ? DEFAULT_ENDPOINT : String.join(",", urls);
-        } catch (IOException unreadable) {
-            throw new UncheckedIOException(unreadable);
+        String scheme = Files.exists(authorityOf(directory)) ? "https://" : "http://";
+        return local.isEmpty() || local.get().addresses().isEmpty()
+                ? DEFAULT_ENDPOINT
+                : scheme + String.join("," + scheme, local.get().addresses());
+    }
+
+    /** Most clusters on a machine have the same ports, such as one and its restore. */
+    private void requireOwnCluster(Path directory, MetroonClient.Builder builder) {
+        LocalNodes local = LocalNodes.in(directory).orElse(null);
+        if (local == null || local.cluster().isEmpty() || local.runIn(directory)) {
+            return;
+        }
+        String answering;
+        try (MetroonClient client = builder.build()) {
+            answering = client.blocking().cluster().id();
+        } catch (RefusedException notLetIn) {
+            // The command gets the same refusal, and so changes nothing.
+            return;
+        }
+        if (!answering.equals(local.cluster())) {
+            throw new UnavailableException(
+                    "the cluster in " + directory
+                            + " doesn't run, and another one has its ports: name the directory of that one with --data, or stop it");
         }
     }
 

@@ -121,19 +121,22 @@ public final class Shrink {
             if (leaving.isEmpty()) {
                 return epoch.members().stream().map(Member::node).toList();
             }
-            requireNotNamed(leaving, named);
+            requireNotNamed(epoch, leaving, named);
             removeAll(epoch, leaving, drain);
         }
     }
 
     /** A host's place in the list is its number, so one that is left out of the middle would stay instead of the last. */
-    private void requireNotNamed(List<Peer> leaving, List<NodeConfig.Addresses> named) throws IOException {
+    private static void requireNotNamed(EpochConfig epoch, List<Peer> leaving, List<NodeConfig.Addresses> named)
+            throws IOException {
         for (NodeConfig.Addresses entry : named) {
             String host = entry.http().host();
+            boolean inPlace = epoch.member(entry.node())
+                    .filter(member -> host.equalsIgnoreCase(
+                            Address.parse(member.httpAddress()).host()))
+                    .isPresent();
             for (Peer peer : leaving) {
-                if (host.equalsIgnoreCase(peer.http().host())
-                        && !host.equalsIgnoreCase(
-                                staying.get(entry.node() - 1).http().host())) {
+                if (!inPlace && host.equalsIgnoreCase(peer.http().host())) {
                     throw new IOException(
                             "METROON_HOSTS has " + host + " in place " + entry.node() + ", but that is node "
                                     + peer.node()
