@@ -67,7 +67,7 @@ public final class Locks {
 
     /**
      * Locks an entry and everything below it, until the lock is released or its time is over. Creates an empty file if there is no
-     * entry. Refused with {@code ELOCKED} if another lock is still in the way after the wait.
+     * entry. Refused with {@code ELOCKED} if another lock is still in the way after the wait, or if the answer comes after the lock has ended.
      */
     public Lock take(MetroonPath path, Options options) {
         return await(path, options, System::currentTimeMillis).lock();

@@ -339,7 +339,7 @@ public sealed interface Command {
 
     /**
      * Housekeeping, proposed by the leader: frees the entries of deleted subtrees, expired idempotency keys, locks and
-     * uploads, and the chunks of content whose retention is over.
+     * uploads, and the chunks of content whose retention is over. It is also proposed only to store the log clock.
      *
      * @param entriesMax about this many rows are freed, 1 to 10,000
      * @param retentionMillis how long, in log time, replaced or deleted content stays readable

@@ -667,7 +667,7 @@ public final class Cache {
     }
 
     /** For a name that a move has given. */
-    private Link linkNow(Node directory, Octets name, Node node) {
+    private Link linkMoved(Node directory, Octets name, Node node) {
         Link link = link(directory, name, node);
         link.heard = recent.now();
         return link;
@@ -915,13 +915,13 @@ public final class Cache {
             Node other = target.node;
             expect(false, other.inode, toName, ticket);
             expect(true, other.inode, fromName, ticket);
-            linkNow(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
+            linkMoved(from, fromName, other).trusted = target.trusted && !recent.wasTold(other.inode, ticket.time());
             other.fresh = false;
             recent.note(other.inode);
         } else if (target != null) {
             lose(target, stat.ctime(), ticket);
         }
-        linkNow(to, toName, moved).trusted =
+        linkMoved(to, toName, moved).trusted =
                 source.trusted && !recent.wasTold(moved.inode, ticket.time()) && tellsOfEntries(to);
         if (!exchange) {
             table.unlink(source, Fate.EXISTS);
@@ -1197,7 +1197,7 @@ public final class Cache {
                 outdated.moved(node);
             }
             if (directory != null && directory.child(path.name()) == null) {
-                linkNow(directory, path.name(), node);
+                linkMoved(directory, path.name(), node);
             } else {
                 table.setStray(node, path, Fate.EXISTS);
             }

@@ -45,7 +45,7 @@ public record Accounts(View view) {
      *
      * @param storedMillis the log clock at the last entry
      */
-    public boolean waitForClock(long storedMillis, long nowMillis) {
+    public boolean isClockDue(long storedMillis, long nowMillis) {
         AccountIndex index = new AccountIndex(view);
         long next = Math.min(index.nextExpiry(false, storedMillis), index.nextExpiry(true, storedMillis));
         return next != Long.MAX_VALUE && nowMillis >= Math.min(next, storedMillis + UNSTORED_MILLIS_MAX);

@@ -572,7 +572,7 @@ public final class Namespace implements AutoCloseable {
                         .hasWork(nowMillis, featureLevel(), restores.unwritten().isEmpty())
                 || Snapshots.firstDeleted(view).isPresent()
                 || Extents.hasReclaimable(view, nowMillis, retentionMillis)
-                || new Accounts(view).waitForClock(logClockMillis(), nowMillis);
+                || new Accounts(view).isClockDue(logClockMillis(), nowMillis);
     }
 
     /**
