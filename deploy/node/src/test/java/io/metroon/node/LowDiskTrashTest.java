@@ -25,6 +25,7 @@ class LowDiskTrashTest {
         InProcessNodes nodes = new InProcessNodes(vertx, directory);
         NodeConfig node = nodes.found(1).get(0);
         String deployed = nodes.deploy(node);
+        nodes.awaitReady(node);
         ConditionFactory soon = Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions();
         soon.until(() -> nodes.send(node, "DELETE", "/v1/trash").statusCode() == 204);
         nodes.send(node, "PUT", "/v1/fs/a/b/c?type=directory&parents=true");
@@ -45,6 +46,7 @@ class LowDiskTrashTest {
         InProcessNodes nodes = new InProcessNodes(vertx, directory);
         NodeConfig node = nodes.found(1).get(0);
         String deployed = nodes.deploy(node);
+        nodes.awaitReady(node);
         ConditionFactory soon = Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions();
         soon.until(() -> nodes.send(node, "PUT", "/v1/content/f", "1").statusCode() < 300);
         // Each round doubles the tree. The last ones return at once, and leave far more than a node writes while it
@@ -70,6 +72,7 @@ class LowDiskTrashTest {
         InProcessNodes nodes = new InProcessNodes(vertx, directory);
         NodeConfig node = nodes.found(1).get(0);
         String deployed = nodes.deploy(node);
+        nodes.awaitReady(node);
         ConditionFactory soon = Awaitility.await().atMost(60, TimeUnit.SECONDS).ignoreExceptions();
         soon.until(() -> nodes.send(node, "PUT", "/v1/content/f", "123456789").statusCode() < 300);
         vertx.undeploy(deployed).await();
