@@ -3,6 +3,7 @@ package io.metroon.localcluster;
 import static io.metroon.localcluster.OperatedCluster.soon;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import io.metroon.age.Identities;
@@ -14,6 +15,7 @@ import io.metroon.content.HiddenNames;
 import io.metroon.content.ObjectCipher;
 import io.metroon.content.ObjectStore;
 import io.metroon.localcluster.released.BucketServer;
+import io.metroon.namespace.FeatureLevel;
 import io.metroon.namespace.model.Keyring;
 import io.metroon.node.config.ArchiveSettings;
 import io.metroon.node.config.ContentSettings;
@@ -356,6 +358,8 @@ class EncryptedCopiesTest {
         cluster.start(1);
         try (MetroonClient client = cluster.client(1)) {
             client.blocking().putContent("/large", new byte[100_000]);
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> client.blocking().cluster().featureLevel() == FeatureLevel.NEWEST);
         }
         return cluster;
     }

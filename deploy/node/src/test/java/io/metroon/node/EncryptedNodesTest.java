@@ -509,7 +509,7 @@ class EncryptedNodesTest {
         nodes.deploy(node);
         String user = "{\"name\":\"root\",\"password\":\"long enough\"}";
         await().atMost(TIMEOUT).until(() -> status(vertx, authority, own, node, "/v1/users", user) == 201);
-        Instant end = Instant.now().plusSeconds(10).truncatedTo(ChronoUnit.SECONDS);
+        Instant end = Instant.now().plusSeconds(20).truncatedTo(ChronoUnit.SECONDS);
         shorten(own, end);
         io.vertx.core.http.HttpClient client = vertx.createHttpClient(showing(authority, own));
 

@@ -51,11 +51,12 @@ class LowDiskTrashTest {
         soon.until(() -> nodes.send(node, "PUT", "/v1/content/f", "1").statusCode() < 300);
         // Each round doubles the tree. The last ones return at once, and leave far more than a node writes while it
         // stops.
-        for (int round = 0; round < 15; round++) {
-            HttpResponse<String> taken = nodes.send(node, "POST", "/v1/snapshots/?name=s" + round);
+        for (int round = 0; round < 17; round++) {
+            HttpResponse<String> taken =
+                    nodes.send(node, "POST", "/v1/snapshots/?name=s" + round, "", "Prefer", "wait=60");
             assertThat(taken.statusCode()).as(taken.body()).isEqualTo(201);
             String restore = "{\"from\":\"/.snapshot/s%s\",\"to\":\"/c%s\"}".formatted(round, round);
-            HttpResponse<String> restored = nodes.send(node, "POST", "/v1/restore", restore);
+            HttpResponse<String> restored = nodes.send(node, "POST", "/v1/restore", restore, "Prefer", "wait=60");
             assertThat(restored.statusCode()).as(restored.body()).isLessThan(300);
         }
         vertx.undeploy(deployed).await();

@@ -67,8 +67,7 @@ public final class Shrink {
     public static List<String> disksInUse(Vertx vertx, NodeSettings settings)
             throws ConfigException, IOException, InterruptedException {
         Shrink nodes = of(vertx, settings, line -> {});
-        retry(nodes::current);
-        EpochConfig epoch = nodes.current().epoch();
+        EpochConfig epoch = nodes.epoch();
         List<String> lines = new ArrayList<>();
         for (NodeConfig.Addresses node : nodes.staying) {
             if (epoch.member(node.node()).isEmpty()) {
@@ -88,9 +87,7 @@ public final class Shrink {
      */
     public static Map<Integer, Boolean> learners(Vertx vertx, NodeSettings settings)
             throws ConfigException, IOException, InterruptedException {
-        Shrink nodes = of(vertx, settings, line -> {});
-        retry(nodes::current);
-        return nodes.current().epoch().members().stream()
+        return of(vertx, settings, line -> {}).epoch().members().stream()
                 .collect(Collectors.toMap(Member::node, member -> member.role() == Member.Role.LEARNER));
     }
 
@@ -112,8 +109,7 @@ public final class Shrink {
             throws IOException, InterruptedException {
         // A container that starts meanwhile may join.
         while (true) {
-            retry(this::current);
-            EpochConfig epoch = current().epoch();
+            EpochConfig epoch = epoch();
             List<Peer> leaving = epoch.members().stream()
                     .filter(member -> member.node() > staying.size())
                     .map(member -> new Peer(member.node(), Address.parse(member.httpAddress())))
@@ -166,6 +162,10 @@ public final class Shrink {
             }
             progress.accept("Removed node " + peer.node());
         }
+    }
+
+    private EpochConfig epoch() throws IOException, InterruptedException {
+        return retryFor(this::current).epoch();
     }
 
     /** A node whose epoch is in force, since it has just made a linearizable read. */
@@ -224,13 +224,23 @@ public final class Shrink {
         void run() throws IOException;
     }
 
+    private interface Question<T> {
+        T ask() throws IOException;
+    }
+
     private static void retry(Step step) throws IOException, InterruptedException {
+        boolean unused = retryFor(() -> {
+            step.run();
+            return true;
+        });
+    }
+
+    private static <T> T retryFor(Question<T> question) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + STEP_WITHIN.toNanos();
         CountWait count = new CountWait(System::nanoTime);
         while (true) {
             try {
-                step.run();
-                return;
+                return question.ask();
             } catch (IOException e) {
                 if (e instanceof MembersClient.InProgressException && count.goesOn(String.valueOf(e.getMessage()))) {
                     deadline = System.nanoTime() + STEP_WITHIN.toNanos();

@@ -65,6 +65,9 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     /** How long a new node waits for the feature level. A member that is down or of an older release prevents the raise. */
     private static final Duration LEVEL_WAIT = Duration.ofSeconds(5);
 
+    /** The same when all members are known to allow the raise, so that only a slow machine delays it. */
+    private static final Duration RAISE_WAIT = Duration.ofSeconds(30);
+
     private final Namespace namespace;
     private final Executor readers;
     private final Recalls recalls;
@@ -75,7 +78,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     private final Suspicion suspicion;
     private final FailedCommands failures;
     private volatile @Nullable Replica<RevisionedReply> replica;
-    private volatile long levelDeadlineNanos = System.nanoTime();
+    private volatile long servedSinceNanos = System.nanoTime() - RAISE_WAIT.toNanos();
     private @Nullable Listener listener;
 
     /** Is told of each entry after it was applied, on the apply thread. Must be quick. */
@@ -122,7 +125,7 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     /** Starts answering requests. */
     public void serve(Replica<RevisionedReply> opened) {
         failures.serve(opened);
-        levelDeadlineNanos = System.nanoTime() + LEVEL_WAIT.toNanos();
+        servedSinceNanos = System.nanoTime();
         replica = opened;
     }
 
@@ -402,7 +405,13 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
 
     @Override
     public boolean awaitsFeatureLevel() {
-        return isNew && namespace.featureLevel() == FeatureLevel.FIRST && System.nanoTime() - levelDeadlineNanos < 0;
+        return isNew
+                && namespace.featureLevel() == FeatureLevel.FIRST
+                && System.nanoTime() - servedSinceNanos < (mayRaiseLevel() ? RAISE_WAIT : LEVEL_WAIT).toNanos();
+    }
+
+    boolean mayRaiseLevel() {
+        return commonFeatureLevel() > namespace.featureLevel() && !namespace.isUpgradeHeld();
     }
 
     // ---- clock and feature level of all members ----

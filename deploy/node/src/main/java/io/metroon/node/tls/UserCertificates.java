@@ -57,10 +57,14 @@ final class UserCertificates {
         try {
             X509Certificate[] chain = (X509Certificate[]) session.getPeerCertificates();
             Optional<CertifiedUser> user = CertifiedUser.of(chain[0]);
-            if (user.isPresent()) {
+            long untilMillis = chain[0].getNotAfter().toInstant().toEpochMilli();
+            // A resumed session may show a certificate that has run out. It gives no rights, whoever has signed it.
+            if (user.isPresent() && System.currentTimeMillis() >= untilMillis) {
+                return new Shown(this, user, 0);
+            } else if (user.isPresent()) {
                 authority.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
             }
-            return new Shown(this, user, chain[0].getNotAfter().toInstant().toEpochMilli());
+            return new Shown(this, user, untilMillis);
         } catch (SSLPeerUnverifiedException | CertificateException | ClassCastException e) {
             return new Shown(this, former, 0);
         }
