@@ -1,7 +1,9 @@
 package io.metroon.replica;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.LongStream;
 
 /**
  * Keeps the log for peers that are in a state transfer. If it were cut behind the snapshot that one fetches, that peer would need
@@ -11,8 +13,8 @@ final class LogRetention {
     /** A start reads all of the log. */
     private static final long BYTES_MAX = 8L << 30;
 
-    /** Ticks after which a silent peer needs nothing. A restart takes less. */
-    private static final int SILENT_TICKS = 3_000;
+    /** Ticks after which a silent peer needs nothing. A restart takes less, and so does a pause of a minute. */
+    private static final int SILENT_TICKS = 9_000;
 
     private final Map<Integer, Need> needs = new ConcurrentHashMap<>();
 
@@ -29,11 +31,18 @@ final class LogRetention {
 
     /** The slot after which peers need the log; {@link Long#MAX_VALUE} if none does. */
     long neededAfter(long now) {
+        return neededSlots(now).min().orElse(Long.MAX_VALUE);
+    }
+
+    /** Whether a peer needs the log right after one of these slots, as it does while it fetches that state. */
+    boolean isAnyNeeded(Set<Long> slots, long now) {
+        return neededSlots(now).anyMatch(slots::contains);
+    }
+
+    private LongStream neededSlots(long now) {
         return needs.values().stream()
                 .filter(need -> now - need.tick() < SILENT_TICKS)
-                .mapToLong(Need::afterSlot)
-                .min()
-                .orElse(Long.MAX_VALUE);
+                .mapToLong(Need::afterSlot);
     }
 
     /** Whether a log of this size may grow for peers: up to half of the space that is there for it, above the headroom. */

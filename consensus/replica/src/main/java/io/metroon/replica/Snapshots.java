@@ -7,7 +7,9 @@ import io.metroon.replica.snapshot.SnapshotStore.Snapshot;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -24,6 +26,9 @@ final class Snapshots<R> {
     /** Ticks for which all snapshots are kept after a peer requested one. */
     private static final int SERVED_TICKS = 1_000;
 
+    /** The same while that peer may go on. No other node may have its state, but holding one takes disk space. */
+    private static final int STALLED_TICKS = 60_000;
+
     private final ReplicaLoop<R> loop;
     private final SnapshotStore store;
     private final Applier<R> applier;
@@ -33,6 +38,10 @@ final class Snapshots<R> {
     private final ReplicaSettings settings;
     private final SnapshotServer server;
     private final LogRetention retention = new LogRetention();
+
+    /** The slots of which peers have requested chunks, since the states were last withdrawn. */
+    private final Set<Long> fetchedSlots = new HashSet<>();
+
     private final AtomicBoolean taking = new AtomicBoolean();
     private volatile long newestSlot;
     /** The log has all entries after this slot. */
@@ -45,7 +54,7 @@ final class Snapshots<R> {
     private volatile long checkpointed;
 
     private volatile long keptFrom;
-    private boolean served;
+    private volatile boolean served;
     private volatile String failure = "";
     private final AtomicLong ticks = new AtomicLong();
     private volatile long servedAt = Long.MIN_VALUE / 2;
@@ -90,11 +99,16 @@ final class Snapshots<R> {
         server.tick(count);
         if (server.isBusy()) {
             servedAt = now;
-        } else if (served && now - servedAt >= SERVED_TICKS) {
+        } else if (served && now - servedAt >= SERVED_TICKS && !hasStalledFetch(now)) {
             served = false;
+            fetchedSlots.clear();
             server.withdraw();
             environment.snapshotLane().execute(this::tidy);
         }
+    }
+
+    private boolean hasStalledFetch(long now) {
+        return now - servedAt < STALLED_TICKS && retention.isAnyNeeded(fetchedSlots, now);
     }
 
     // ---- taking ----
@@ -235,7 +249,7 @@ final class Snapshots<R> {
         // Once the state machine keeps enough states, those written for backups aren't needed.
         boolean enough = slots.size() >= KEPT || (keptFrom > 0 && newestKept >= keptFrom);
         long keptUpTo = enough ? newestKept : Math.min(newestKept, transferred.get());
-        if (ticks.get() - servedAt >= SERVED_TICKS) {
+        if (!served) {
             store.retain(KEPT, keptUpTo);
         }
         if (!enough) {
@@ -274,6 +288,12 @@ final class Snapshots<R> {
         observer.onSnapshotFailed(e);
     }
 
+    void notReceived(IOException e) {
+        failure = "the state of another node could not be stored, which needs room beside this node's own: "
+                + e.getMessage();
+        observer.onSnapshotFailed(e);
+    }
+
     // ---- for peers ----
 
     /** A peer reports after which slot it needs the log; 0 if it needs none. */
@@ -291,6 +311,7 @@ final class Snapshots<R> {
             server.on(peer, request);
         } else if (message instanceof SnapshotMessage.ChunkRequest request) {
             serving(peer, request.slot());
+            fetchedSlots.add(request.slot());
             server.on(peer, request);
         }
     }

@@ -176,7 +176,7 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
     public void broken(IOException e) {
         // If this node took a newer snapshot meanwhile, the fetched chunks were deleted: that is no failure.
         if (!(e instanceof NoSuchFileException)) {
-            snapshots.notWritten(e);
+            snapshots.notReceived(e);
         }
         failed(0);
     }

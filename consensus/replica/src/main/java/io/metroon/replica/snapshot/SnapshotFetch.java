@@ -16,6 +16,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Fetches one snapshot from peers, a few chunks at a time. Chunks are equal on all replicas, so each can come from any peer.
  * On the loop; disk work runs on the snapshot lane.
+ *
+ * <p>Often only one peer still has the state, and a failed fetch loses all its chunks. So a silent peer is waited for as long as the fetch has
+ * taken, which at most doubles its time. After a failure of this node's disk, the next fetch pauses in proportion to the work that was lost.
  */
 public final class SnapshotFetch {
     /** Only so many chunks from the first unwritten one on are requested. That bounds those in memory when the disk is slow. */
@@ -23,8 +26,14 @@ public final class SnapshotFetch {
 
     private static final int IN_FLIGHT_MAX = 4;
     private static final int RETRY_TICKS = 100;
-    /** Unanswered requests in a row after which the fetch fails. */
+    /** Requests in a row without a sound answer, after which the fetch may fail. */
     private static final int FRUITLESS_MAX = 30;
+
+    /** How long to wait for a silent peer at most. */
+    private static final int SILENT_TICKS_MAX = 12_000;
+
+    private static final int PAUSE_FACTOR = 4;
+    private static final int PAUSE_TICKS_MAX = 60_000;
 
     /** How long to wait for a peer that says it is busy: its disk may hang. */
     private static final int BUSY_TICKS_MAX = 60_000;
@@ -49,6 +58,13 @@ public final class SnapshotFetch {
     private int source;
     private int attempt;
     private int fruitless;
+
+    /** Those of them that were answered, since the last that was not. */
+    private int denied;
+
+    private long beganAt;
+    private long lastChunkAt;
+    private long pausedUntil;
     private long ticks;
     private long progressAt;
     private long turnedAt;
@@ -116,7 +132,6 @@ public final class SnapshotFetch {
             return;
         }
         active = true;
-        turnedAt = ticks;
         staged = false;
         manifest = null;
         missing.clear();
@@ -129,6 +144,16 @@ public final class SnapshotFetch {
         }
         source = peers.indexOf(from);
         fruitless = 0;
+        denied = 0;
+        if (ticks >= pausedUntil) {
+            begin();
+        }
+    }
+
+    private void begin() {
+        beganAt = ticks;
+        lastChunkAt = ticks;
+        turnedAt = ticks;
         askForManifest();
     }
 
@@ -161,7 +186,9 @@ public final class SnapshotFetch {
     /** What the fetch is doing, for the operator; only while it is under way. */
     public String progress() {
         SnapshotManifest known = manifest;
-        if (known == null) {
+        if (ticks < pausedUntil) {
+            return "pauses, since its disk could not take the state";
+        } else if (known == null) {
             return "waits for node " + peer() + " to compute the checksums of the state";
         }
         int all = known.chunks().size();
@@ -185,7 +212,7 @@ public final class SnapshotFetch {
 
     /** Takes a peer's manifest. One that is damaged or of another cluster is ignored; another peer is asked later. */
     public void onManifest(SnapshotMessage.ManifestReply reply, io.metroon.consensus.epoch.ClusterId cluster) {
-        if (!active || manifest != null || reply.encoded().length == 0) {
+        if (!active || ticks < pausedUntil || manifest != null || reply.encoded().length == 0) {
             return;
         }
         SnapshotManifest offered;
@@ -242,13 +269,16 @@ public final class SnapshotFetch {
             if (from == peer()) {
                 turnToNextPeer();
             }
+            denied++;
             giveUpAfterTooMany();
             request();
             return;
         }
         progressAt = ticks;
         turnedAt = ticks;
+        lastChunkAt = ticks;
         fruitless = 0;
+        denied = 0;
         onDisk(
                 () -> {
                     target.put(known, number, reply.bytes());
@@ -282,8 +312,11 @@ public final class SnapshotFetch {
         if (diskWork > 0) {
             progressAt = ticks;
         }
-        if (active && ticks - progressAt >= RETRY_TICKS) {
+        if (active && ticks == pausedUntil) {
+            begin();
+        } else if (active && ticks > pausedUntil && ticks - progressAt >= RETRY_TICKS) {
             turnToNextPeer();
+            denied = 0;
             giveUpAfterTooMany();
             if (!active) {
                 return;
@@ -310,7 +343,8 @@ public final class SnapshotFetch {
     }
 
     private void giveUpAfterTooMany() {
-        if (++fruitless > FRUITLESS_MAX) {
+        boolean waitsOn = ticks - lastChunkAt < Math.min(lastChunkAt - beganAt, SILENT_TICKS_MAX);
+        if ((++fruitless > FRUITLESS_MAX && !waitsOn) || denied > FRUITLESS_MAX) {
             abandon();
             listener.failed(wanted);
         }
@@ -344,6 +378,7 @@ public final class SnapshotFetch {
                     diskWork--;
                     if (mine == attempt) {
                         abandon();
+                        pausedUntil = ticks + Math.min(PAUSE_FACTOR * (lastChunkAt - beganAt), PAUSE_TICKS_MAX);
                         listener.broken(e);
                     }
                 });

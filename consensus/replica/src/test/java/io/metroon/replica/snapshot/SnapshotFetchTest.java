@@ -21,6 +21,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Fetches a snapshot of eight chunks from peers that have lost some of them. */
 @Tag("full")
@@ -98,14 +100,18 @@ class SnapshotFetchTest {
     /** Delivers all messages, oldest first, until there are none left; no time passes. */
     private void deliverAll() throws IOException {
         for (Sent sent = network.poll(); sent != null; sent = network.poll()) {
-            Snapshot asked = peer(sent.to()).store().newest().orElseThrow();
-            if (sent.message() instanceof SnapshotMessage.ChunkRequest request) {
-                fetch.onChunk(
-                        sent.to(), new SnapshotMessage.ChunkReply(SLOT, request.chunk(), read(asked, request.chunk())));
-            } else {
-                fetch.onManifest(
-                        new SnapshotMessage.ManifestReply(SLOT, asked.manifest().encode()), CLUSTER);
-            }
+            deliver(sent);
+        }
+    }
+
+    private void deliver(Sent sent) throws IOException {
+        Snapshot asked = peer(sent.to()).store().newest().orElseThrow();
+        if (sent.message() instanceof SnapshotMessage.ChunkRequest request) {
+            fetch.onChunk(
+                    sent.to(), new SnapshotMessage.ChunkReply(SLOT, request.chunk(), read(asked, request.chunk())));
+        } else {
+            fetch.onManifest(
+                    new SnapshotMessage.ManifestReply(SLOT, asked.manifest().encode()), CLUSTER);
         }
     }
 
@@ -149,6 +155,37 @@ class SnapshotFetchTest {
         deliverAll();
         assertThat(fetched).isEmpty();
         assertThat(failed).containsExactly(SLOT);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"6000,true", "13000,false"})
+    void theOnlyPeerWithTheState_isWaitedFor_afterALongFetch(int silentTicks, boolean goesOn) throws IOException {
+        for (int chunk = 0; chunk < CHUNKS; chunk++) {
+            lose(3, chunk);
+        }
+        fetch.start(2, SLOT);
+        for (int tick = 0; tick < 20_000; tick++) {
+            fetch.tick();
+            fetch.onBusy(2);
+        }
+        deliver(network.remove());
+        deliver(network.remove());
+
+        for (int tick = 0; tick < silentTicks; tick++) {
+            fetch.tick();
+            for (Sent sent = network.poll(); sent != null; sent = network.poll()) {
+                if (sent.to() == 3) {
+                    deliver(sent);
+                }
+            }
+        }
+        for (int tick = 0; tick < 300; tick++) {
+            fetch.tick();
+            deliverAll();
+        }
+
+        assertThat(failed).hasSize(goesOn ? 0 : 1);
+        assertThat(fetched).hasSize(goesOn ? 1 : 0);
     }
 
     @Test

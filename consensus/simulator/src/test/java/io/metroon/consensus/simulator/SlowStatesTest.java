@@ -115,6 +115,24 @@ class SlowStatesTest {
     }
 
     @ParameterizedTest
+    @EnumSource(EpochConfig.Engine.class)
+    void aPauseOfAMinute_doesNotMakeTheTransferBeginAgain(EpochConfig.Engine engine) {
+        SteadyCluster cluster = started(1, engine, LARGE_STATES);
+        int away = leaveBehind(cluster);
+        cluster.startNode(away);
+        cluster.run(SECOND / 2);
+        assertThat(cluster.runUntil(() -> cluster.status(away).fetch() > 0, 10 * SECOND))
+                .isTrue();
+
+        cluster.pause(away, 60 * SECOND);
+        cluster.run(60 * SECOND);
+
+        assertThat(cluster.runUntil(() -> cluster.hasApplied(away, cluster.chosenUpTo() - 10), 30 * SECOND))
+                .isTrue();
+        assertThat(cluster.snapshotsLoaded()).isEqualTo(1);
+    }
+
+    @ParameterizedTest
     @CsvSource({"PAXOS,1", "PAXOS,2", "PAXOS,3", "PAXOS,4", "RAFT,1"})
     void ifItReturnsDuringAnElection_aCurrentNodeLeads(EpochConfig.Engine engine, long seed) {
         SteadyCluster cluster = started(seed, engine, InjectedBug.NONE);
