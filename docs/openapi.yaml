@@ -14,6 +14,7 @@ info:
     available as `application/x-protobuf`, `Accept` chooses. It then has no `ETag`, `Last-Modified` and `Location`.
 
     `Priority: u=7` (RFC 9218) marks any request as background work, which gives way to all other requests at that node.
+    With `u=0` a request does not wait behind the other requests of its user: that is for renewing leases and locks.
 
     Once the cluster has users, every request needs credentials, except to `/health`, `/openapi.yaml` and
     `/metroon.proto`. Without valid ones the answer is 401 `EAUTH`.

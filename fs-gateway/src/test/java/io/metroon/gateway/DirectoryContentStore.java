@@ -28,6 +28,11 @@ public final class DirectoryContentStore implements ContentStore {
         }
     }
 
+    /** Makes the disk hang until the future is complete. */
+    public void hangUntil(CompletableFuture<?> end) {
+        disk.execute(end::join);
+    }
+
     /** Number of chunks stored so far. */
     public int puts() {
         return puts.get();

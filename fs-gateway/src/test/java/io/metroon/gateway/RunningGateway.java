@@ -65,7 +65,12 @@ public final class RunningGateway implements AutoCloseable {
 
     /** The same with a configuration, and with or without public objects. */
     public RunningGateway(
-            Vertx vertx, ContentStore store, long chunkLifeMillis, GatewayConfig config, boolean publicReads) {
+            Vertx vertx,
+            ContentStore store,
+            long chunkLifeMillis,
+            GatewayConfig config,
+            boolean publicReads,
+            Facade... more) {
         clockMillis.set(System.currentTimeMillis());
         ContentConfig contents = new ContentConfig(
                 store,
@@ -81,7 +86,7 @@ public final class RunningGateway implements AutoCloseable {
                 contents,
                 new OneNode(),
                 registry,
-                List.of(),
+                List.of(more),
                 new S3Config(
                         0,
                         FilePath.ROOT,

@@ -70,6 +70,11 @@ record HttpCall(
         return new HttpCall(method, target, all, body, key, repeat, inJson);
     }
 
+    /** The same request for a lease or lock that would expire behind the other requests of its user. */
+    HttpCall pressing() {
+        return withHeader("Priority", "u=0");
+    }
+
     static HttpCall get(String target, Map<String, String> headers) {
         return new HttpCall("GET", target, headers, NO_BODY, "");
     }

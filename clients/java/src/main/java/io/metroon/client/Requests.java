@@ -93,12 +93,14 @@ final class Requests {
         return !(operation instanceof Operation.Read) && OperationProtobuf.isRequiredFor(operation);
     }
 
-    private CompletableFuture<HttpReply> send(HttpCall call, List<KeyedOperation> operations, long deadlineNanos) {
+    private CompletableFuture<HttpReply> send(HttpCall plain, List<KeyedOperation> operations, long deadlineNanos) {
         List<KeyedOperation> changes = KeyedOperation.changes(operations);
         if (changes.isEmpty()) {
-            return sender.send(call, deadlineNanos);
+            return sender.send(plain, deadlineNanos);
         }
         KeyedOperation first = changes.get(0);
+        boolean renews = operations.size() == 1 && first.operation() instanceof LeaseOperation.Renew;
+        HttpCall call = renews ? plain.pressing() : plain;
         return first.hasCallersKey()
                 ? sender.send(call.withKey(first.key()), deadlineNanos)
                 : once(
@@ -185,7 +187,10 @@ final class Requests {
             own.put("Content-Type", "application/json");
         }
         HttpCall call = new HttpCall(method, "/v1/locks" + path.encoded(), own, body, "");
-        return once(call, sentWith, keyed -> sender.send(keyed, deadlineNanos));
+        return once(
+                method.equals("POST") && !token.isEmpty() ? call.pressing() : call,
+                sentWith,
+                keyed -> sender.send(keyed, deadlineNanos));
     }
 
     /** Copies an entry. */

@@ -38,11 +38,27 @@ class HeldLockTest {
                     .hold("/f", new Locks.Options(true, "test", Duration.ofSeconds(1), Duration.ZERO));
             assertThat(lock.fence()).isEqualTo(7);
             await().until(() -> cluster.node(1).requests().size() >= 5);
-            assertThat(cluster.node(1).requests()).containsOnly("POST /v1/locks/f");
+            assertThat(cluster.node(1).requests()).containsOnly("POST /v1/locks/f", "POST /v1/locks/f u=0");
             lock.close();
             lock.close();
             assertThat(lock.isHeld()).isFalse();
             assertThat(cluster.node(1).requests()).endsWith("DELETE /v1/locks/f");
+        }
+    }
+
+    @Test
+    void theRenewalOfALease_isPressing_alsoAtAClientForBackgroundWork() {
+        try (LoopbackCluster cluster = LoopbackCluster.start(1);
+                MetroonClient client = MetroonClient.builder()
+                        .endpoints(cluster.endpoints())
+                        .discovery(false)
+                        .background(true)
+                        .build()) {
+            cluster.node(1).refuse(20, 404, "ESTALE");
+
+            assertThatExceptionOfType(RefusedException.class)
+                    .isThrownBy(() -> client.blocking().execute(new LeaseOperation.Renew(1)));
+            assertThat(cluster.node(1).requests()).isNotEmpty().allMatch(request -> request.endsWith(" u=0"));
         }
     }
 
@@ -66,7 +82,7 @@ class HeldLockTest {
             AtomicInteger readings = new AtomicInteger();
             LongSupplier suspendedWhileAsking = () -> {
                 if (readings.incrementAndGet() == 2) {
-                    cluster.node(1).refuse(1, 412, "ECONDITION");
+                    cluster.node(1).refuse(20, 412, "ECONDITION");
                     wallMillis.addAndGet(Duration.ofHours(2).toMillis());
                 }
                 return wallMillis.get();

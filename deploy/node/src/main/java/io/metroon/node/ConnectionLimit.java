@@ -1,6 +1,7 @@
 package io.metroon.node;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.metroon.gateway.server.SpareConnections;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.runtime.SleepingEventLoops;
 import io.netty.bootstrap.ServerBootstrap;
@@ -25,6 +26,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -34,6 +36,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Bounds the connections of one listening socket when it accepts them: a node that runs out of file descriptors has to stop,
  * and Vert.x reports a connection only after its first byte. One address can have half of them, so that it doesn't lock others out.
+ * Beyond these limits, a port for clients has a few {@link SpareConnections}.
  * The port for nodes also accepts only some new connections a second from one address: the handshake of TLS takes time on the event loop
  * that sends the node's heartbeats.
  *
@@ -50,6 +53,13 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private static final int HOSTS_MILLIS = 5_000;
     /** Several nodes at one address, as on one machine, don't need more when they start. */
     private static final int OF_NODES_A_SECOND_MAX = 100;
+
+    private static final int SPARE_MAX = 64;
+
+    /** There is one spare connection for so many others, so that they too fit into the file descriptors. */
+    private static final int OPEN_TO_SPARE = 16;
+
+    private static final int SPARE_SECONDS = 10;
 
     private static final Quota CLIENTS = new Quota(2);
     private static final Quota MEMBERS = new Quota(8);
@@ -77,6 +87,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private final PendingHeads heads = new PendingHeads(Runtime.getRuntime().maxMemory() / 16);
     private long newSinceNanos;
     private int open;
+    private int spare;
     private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     private ConnectionLimit(NodeConfig config) {
@@ -167,8 +178,12 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         int ofAddress = openByAddress.getOrDefault(address, 0);
         boolean tooFast = quota == MEMBERS && countNew(address) > OF_NODES_A_SECOND_MAX;
         if (tooFast || open >= openMax || quota.open.get() >= most || ofAddress >= (openMax + 1) / 2) {
-            connection.unsafe().closeForcibly();
             warn(address, ofAddress);
+            if (quota == CLIENTS && spare < Math.clamp(openMax / OPEN_TO_SPARE, 1, SPARE_MAX)) {
+                acceptAsSpare(context, connection);
+            } else {
+                connection.unsafe().closeForcibly();
+            }
             return;
         }
         open++;
@@ -185,6 +200,21 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
             heads.watch(connection);
         }
         context.fireChannelRead(message);
+    }
+
+    private void acceptAsSpare(ChannelHandlerContext context, Channel connection) {
+        spare++;
+        SpareConnections.add(connection);
+        Runnable close = () -> {
+            var unused = connection.close();
+        };
+        Future<?> end = context.executor().schedule(close, SPARE_SECONDS, TimeUnit.SECONDS);
+        connection.closeFuture().addListener(closed -> {
+            end.cancel(false);
+            context.executor().execute(() -> spare--);
+        });
+        heads.watch(connection);
+        context.fireChannelRead(connection);
     }
 
     /** How many connections came from an address within the current second. */
@@ -208,7 +238,7 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         if (System.nanoTime() - warnedNanos >= WARNING_INTERVAL_NANOS) {
             warnedNanos = System.nanoTime();
             LOG.warn(
-                    "{} connections are open, {} of them from {}, and a new one from there was closed. If clients need more, raise"
+                    "{} connections are open, {} of them from {}, and a new one from there is beyond the limit. If clients need more, raise"
                             + " http.connectionsMax, or the process's limit of open files if that is reached first. One address"
                             + " can have half of them",
                     open,

@@ -15,6 +15,7 @@ import java.net.SocketException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -25,13 +26,13 @@ import org.junit.jupiter.api.io.TempDir;
 @ExtendWith(VertxExtension.class)
 final class ConnectionLimitTest {
     private static final int CONNECTIONS_MAX = 4;
-    private static final String REQUEST = "GET /health/live HTTP/1.1\r\nHost: localhost\r\n\r\n";
 
     @TempDir
     Path temporary;
 
     @Test
-    void silentConnections_areLimited_halfOfThemForOneAddress(Vertx vertx) throws Exception {
+    void silentConnections_areLimited_halfOfThemForOneAddress_butHealthChecksAndNodesGetAnswers(Vertx vertx)
+            throws Exception {
         List<Socket> silent = new ArrayList<>();
         try {
             InProcessNodes nodes = new InProcessNodes(vertx, temporary);
@@ -57,12 +58,22 @@ final class ConnectionLimitTest {
             nodes.deploy(node);
             int port = node.own().http().port();
             silent.addAll(List.of(connect("127.0.0.2", port), connect("127.0.0.2", port)));
-            assertThat(connect("127.0.0.2", port).getInputStream().read()).isNegative();
+            await().until(() -> ask("127.0.0.2", port, "/v1").contains("too many connections"));
             silent.addAll(List.of(connect("127.0.0.3", port), connect("127.0.0.3", port)));
-            assertThat(ask(port)).isEmpty();
+            await().until(() -> ask("127.0.0.1", port, "/v1").contains("too many connections"));
+            await().until(() -> ask("127.0.0.1", port, "/health/live").startsWith("HTTP/1.1 200"));
+            await().until(() -> ask("127.0.0.1", port, "/peer/v1/chunks/x").startsWith("HTTP/1.1 40"));
+
+            // The only spare connection is taken, and is closed after some seconds.
+            await().until(() -> {
+                silent.add(connect("127.0.0.4", port));
+                return ask("127.0.0.1", port, "/health/live").isEmpty();
+            });
+            await().atMost(Duration.ofMinutes(1))
+                    .until(() -> ask("127.0.0.1", port, "/health/live").startsWith("HTTP/1.1 200"));
 
             silent.get(0).close();
-            await().until(() -> ask(port).startsWith("HTTP/1.1 200"));
+            await().until(() -> ask("127.0.0.1", port, "/v1").contains("\"version\""));
         } finally {
             for (Socket socket : silent) {
                 socket.close();
@@ -74,10 +85,11 @@ final class ConnectionLimitTest {
         return new Socket(InetAddress.getLoopbackAddress(), port, InetAddress.getByName(from), 0);
     }
 
-    private static String ask(int port) throws IOException {
-        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-            socket.getOutputStream().write(REQUEST.getBytes(StandardCharsets.US_ASCII));
-            return new String(socket.getInputStream().readNBytes(12), StandardCharsets.US_ASCII);
+    private static String ask(String from, int port, String path) throws IOException {
+        try (Socket socket = connect(from, port)) {
+            String request = "GET " + path + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\n\r\n";
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            return new String(socket.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
         } catch (SocketException closed) {
             return "";
         }

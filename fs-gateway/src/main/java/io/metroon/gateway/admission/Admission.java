@@ -40,6 +40,11 @@ public final class Admission {
         this(what, setting, totalMax, perClientMax, new RequestMemory.Budgets(memory, memory, memory));
     }
 
+    /** The same limits and memory for other requests, which these can't keep from getting a permit. */
+    public Admission withOwnPermits(String others) {
+        return new Admission(others, setting, totalMax, perClientMax, budgets);
+    }
+
     /** A permit for a client, not acquired yet. */
     public Permit permitFor(String client) {
         return new Permit(client);

@@ -216,6 +216,14 @@ public final class RequestMemory {
                                 : failure));
     }
 
+    /** Keeps the request's memory charged until work on its body has ended, also if the client leaves. */
+    public <T> Future<T> during(Future<T> work) {
+        synchronized (this) {
+            pending++;
+        }
+        return work.onComplete(done -> completed(0, 0));
+    }
+
     private <T> CompletionStage<T> charged(CompletionStage<T> stage, ToLongFunction<T> size, long overdraft) {
         synchronized (this) {
             pending++;

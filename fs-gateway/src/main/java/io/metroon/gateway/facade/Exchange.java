@@ -395,9 +395,11 @@ public final class Exchange {
             return execute(whole, body);
         }
         return audited(
-                contents.writeAll(
-                        contentWrite(FilePath.ROOT, Condition.NONE).togetherWith(changes),
-                        all -> change(guarded(new Command.Transaction(all), Guard.NONE), idempotencyKey(body))),
+                permit.memory()
+                        .during(contents.writeAll(
+                                contentWrite(FilePath.ROOT, Condition.NONE).togetherWith(changes),
+                                all -> change(
+                                        guarded(new Command.Transaction(all), Guard.NONE), idempotencyKey(body)))),
                 (by, result) -> AuditLog.changed(by, whole, result));
     }
 
@@ -524,7 +526,7 @@ public final class Exchange {
         boolean keyed = headers().contains(HeaderNames.IDEMPOTENCY_KEY);
         Guard locks = settled.with(RequestHeaders.lockTokens(headers()));
         ContentWrite write =
-                ContentWrite.to(path, condition, timeout()).under(locks).from(sender.client(), announcedLength());
+                ContentWrite.to(path, condition, timeout()).under(locks).from(userOrClient(), announcedLength());
         return keyed ? write.keyed(this::keyOf) : write;
     }
 
@@ -608,7 +610,7 @@ public final class Exchange {
     }
 
     private ContentReader reader() {
-        return contents.reader().forClient(client());
+        return contents.reader().forClient(userOrClient());
     }
 
     /** Whether the cluster changes content in place, as far as this node knows. */
@@ -634,6 +636,11 @@ public final class Exchange {
     /** The address that the request comes from, or the first one that a trusted proxy names. */
     public String client() {
         return sender.client();
+    }
+
+    /** Whose share of the node the request takes. */
+    public String userOrClient() {
+        return caller.map(Caller::user).orElse(client());
     }
 
     /** Whether the client has closed the connection or reset the stream. */

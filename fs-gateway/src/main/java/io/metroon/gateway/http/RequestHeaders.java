@@ -38,6 +38,7 @@ public final class RequestHeaders {
     // Nine digits are eleven days. Use "stale" for older states.
     private static final Pattern BOUNDED = Pattern.compile("bounded=(\\d{1,9})");
     private static final Pattern BACKGROUND = Pattern.compile("(?:^|[, ])u=7(?:$|[,; ])");
+    private static final Pattern PRESSING = Pattern.compile("(?:^|[, ])u=0(?:$|[,; ])");
     private static final Pattern WAIT = Pattern.compile("(?i)(?:^|[,;])\\s*wait\\s*=\\s*\"?([^\",;\\s]*)\"?");
     private static final Pattern LOCK_TOKEN = Pattern.compile("[\\x21-\\x3b\\x3d\\x3f-\\x7e]{1,255}");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,4}");
@@ -106,10 +107,16 @@ public final class RequestHeaders {
         return Objects.requireNonNullElse(known.timeout(), byDefault);
     }
 
-    /** Whether a request has {@code Priority: u=7}, the urgency that RFC 9218 reserves for background work. Others are ignored. */
+    /** Whether a request has {@code Priority: u=7}, the urgency that RFC 9218 reserves for background work. */
     public static boolean isBackground(MultiMap headers) {
         String priority = headers.get(HeaderNames.PRIORITY);
         return priority != null && BACKGROUND.matcher(priority).find();
+    }
+
+    /** Whether a request has {@code Priority: u=0}, the highest urgency. */
+    public static boolean isPressing(MultiMap headers) {
+        String priority = headers.get(HeaderNames.PRIORITY);
+        return priority != null && PRESSING.matcher(priority).find();
     }
 
     private static Duration seconds(String text) {

@@ -196,7 +196,7 @@ record S3Call(
             ObjectKey key, Map<String, String> headers, ObjectMatch match, Payload payload, ReadStream<Buffer> body) {
         long length = Math.max(0, payload.announced());
         ContentWrite write =
-                write(key, () -> payload.info().with(headers), match).from(exchange.client(), length);
+                write(key, () -> payload.info().with(headers), match).from(exchange.userOrClient(), length);
         return exchange.write(write, new PayloadStream(body, payload)).compose(answer -> {
             Stat stored = ((Reply.Stated) accepted(answer.reply(), false)).stat();
             Response response = Response.empty(Response.OK)
@@ -211,7 +211,7 @@ record S3Call(
      */
     Future<Stat> join(ObjectKey key, List<ContentWrite.Part> parts, ObjectInfo info, ObjectMatch match) {
         ContentWrite write =
-                write(key, () -> info, match).from(exchange.client(), 0).endingWith(parts);
+                write(key, () -> info, match).from(exchange.userOrClient(), 0).endingWith(parts);
         ContentWrite.Keyed once = write.key();
         return exchange.write(once == null ? write : write.keyed(ofParts -> once.of(new byte[0])), exchange.bytes())
                 .map(answer -> ((Reply.Stated) accepted(answer.reply(), false)).stat());

@@ -52,6 +52,7 @@ public final class Dispatcher {
     private final ProxyRules proxyRules;
 
     private final Admission admission;
+    private final Admission ofPeers;
     private final FairQueue queue;
     private final RevisionWaits revisionWaits;
     private final ResponseWriter writer;
@@ -72,6 +73,7 @@ public final class Dispatcher {
         this.proxyRules = proxyRules;
 
         this.admission = admission;
+        ofPeers = admission.withOwnPermits("requests of other nodes");
         this.queue = queue;
         revisionWaits = new RevisionWaits(service, bounds.shares());
         this.writer = writer;
@@ -127,7 +129,8 @@ public final class Dispatcher {
     private void dispatch(HttpServerRequest request, Facade facade, Resource resource) {
         long beganNanos = System.nanoTime();
         Sender sender = proxyRules.senderOf(request);
-        Admission.Permit permit = resource.admissionOr(admission).permitFor(sender.client());
+        Admission usual = resource.access() == Access.PEER ? ofPeers : admission;
+        Admission.Permit permit = resource.admissionOr(usual).permitFor(sender.client());
         try {
             permit.memory().holdHead(request);
         } catch (ProblemException full) {
@@ -183,6 +186,10 @@ public final class Dispatcher {
             Resource resource) {
         try {
             if (!resource.isUrgent()) {
+                if (resource.access() != Access.PEER && SpareConnections.carry(request)) {
+                    throw HttpErrors.unavailable(
+                            "too many connections, in all or from this address (http.connectionsMax)");
+                }
                 permit.acquire();
             }
             RequestBody.requireKnownTransferCoding(request);
@@ -230,9 +237,11 @@ public final class Dispatcher {
         if (resource.isUrgent() || resource.access() == Access.PEER) {
             return ticket.enqueueAnonymous(resource.path() + ' ' + exchange.client());
         }
-        String name = exchange.user().isEmpty() ? exchange.client() : exchange.user();
+        String name = exchange.userOrClient();
         if (RequestHeaders.isBackground(exchange.headers())) {
             return ticket.enqueueBackground(name);
+        } else if (RequestHeaders.isPressing(exchange.headers())) {
+            return ticket.enqueuePressing(name);
         }
         return resource.isSearch() ? ticket.enqueueSearch(name) : ticket.enqueue(name);
     }
@@ -282,7 +291,11 @@ public final class Dispatcher {
     private Future<Void> reached(Exchange exchange, HttpServerRequest request, Context context) {
         return exchange.isRead() && revisionWaits.isNeeded(exchange.readMode())
                 ? revisionWaits.await(
-                        exchange.readMode(), exchange.timeout(), exchange.client(), request.response()::closed, context)
+                        exchange.readMode(),
+                        exchange.timeout(),
+                        exchange.userOrClient(),
+                        request.response()::closed,
+                        context)
                 : Future.succeededFuture();
     }
 }

@@ -84,6 +84,8 @@ public final class ResponseWriter {
                     }
                     if (unread) {
                         drainAndClose(request);
+                    } else if (SpareConnections.carry(request)) {
+                        request.connection().shutdown();
                     }
                 });
     }
@@ -117,7 +119,7 @@ public final class ResponseWriter {
         if (RequestHeaders.SAFE_METHODS.contains(request.method()) && resource.isNegotiated(request.method())) {
             headers.add(HttpHeaders.VARY, HttpHeaders.ACCEPT);
         }
-        if (unread && request.version() != HttpVersion.HTTP_2) {
+        if ((unread || SpareConnections.carry(request)) && request.version() != HttpVersion.HTTP_2) {
             headers.set(HttpHeaders.CONNECTION, HttpHeaders.CLOSE);
         }
     }

@@ -1,9 +1,11 @@
 package io.metroon.gateway.admission;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.metroon.gateway.Answer;
+import io.metroon.gateway.DirectoryContentStore;
 import io.metroon.gateway.RawConnection;
 import io.metroon.gateway.RunningGateway;
 import io.metroon.gateway.auth.Access;
@@ -14,6 +16,11 @@ import io.metroon.gateway.http.Bounds;
 import io.metroon.gateway.http.Bounds.Shares;
 import io.metroon.gateway.http.Response;
 import io.metroon.gateway.server.GatewayConfig;
+import io.metroon.namespace.Command;
+import io.metroon.namespace.Condition;
+import io.metroon.namespace.LeaseChange;
+import io.metroon.namespace.model.Attributes;
+import io.metroon.namespace.model.FilePath;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -26,16 +33,20 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.HttpVersion;
 import io.vertx.core.streams.ReadStream;
 import io.vertx.junit5.VertxExtension;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -161,6 +172,108 @@ final class ClientSharesTest {
                 String soon = "Metroon-Read: at-least=999999\nPrefer: wait=0\n";
                 return !ask(metroon, "/v1/fs", soon).hear().text().contains("reads wait");
             });
+        }
+    }
+
+    @Test
+    void otherNodes_areServed_whileClientsHaveAllPermits(Vertx vertx) {
+        Resource ofPeers = Resource.at(Access.PEER, "/peer")
+                .serves(HttpMethod.GET, call -> Future.succeededFuture(Response.empty(Response.NO_CONTENT)));
+        try (RunningGateway metroon =
+                gateway(vertx, 2, Duration.ofSeconds(20), new Shares(2, 8, 1, 1, 1), () -> List.of(ofPeers))) {
+            CountDownLatch release = new CountDownLatch(1);
+            metroon.service.stall(release);
+            List<RawConnection> greedy = ask(2, metroon, "/v1/fs", "Prefer: wait=60\n");
+            await().until(() -> metroon.service.queriesSeen() == 2);
+
+            assertThat(metroon.send("GET", "/peer").status()).isEqualTo(204);
+
+            release.countDown();
+            greedy.forEach(raw -> assertThat(raw.hear().status()).isEqualTo(200));
+        }
+    }
+
+    @Test
+    void aPressingRequest_passesTheQueueOfItsClient(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 200, Duration.ofSeconds(20), new Shares(100, 1, 1, 1, 1))) {
+            assertThat(ask(metroon, "/v1", OTHER).hear().status()).isEqualTo(200);
+            CountDownLatch release = new CountDownLatch(1);
+            metroon.service.stall(release);
+            // The queue advances by one stalled request a second.
+            List<RawConnection> ahead = ask(40, metroon, "/v1/fs", "Prefer: wait=60\n");
+            await().until(() -> metroon.service.queriesSeen() >= 2);
+
+            try {
+                assertThat(metroon.send("GET", "/v1", "Priority", "u=0").status())
+                        .isEqualTo(200);
+                assertThat(metroon.service.queriesSeen()).isLessThan(40);
+            } finally {
+                release.countDown();
+            }
+            ahead.forEach(raw -> assertThat(raw.hear().status()).isEqualTo(200));
+        }
+    }
+
+    @Test
+    void readsThatWaitForARevision_countForTheirUser_notForItsAddress(Vertx vertx) {
+        try (RunningGateway metroon = gateway(vertx, 100, Duration.ofSeconds(20), new Shares(50, 8, 3, 1, 1))) {
+            metroon.service.raiseLevel();
+            metroon.sendJson("POST", "/v1/users", "{\"name\":\"root\",\"password\":\"long enough\"}");
+            String root = "Authorization: Basic "
+                    + Base64.getEncoder().encodeToString("root:long enough".getBytes(UTF_8)) + "\n";
+            metroon.service.waitForFutureRevisions();
+
+            try (RawConnection here = ask(metroon, "/v1/fs", root + NEVER);
+                    RawConnection there = ask(metroon, "/v1/fs", root + OTHER + NEVER)) {
+                Executor own = task -> new Thread(task).start();
+                Answer first = CompletableFuture.supplyAsync(here::hear, own)
+                        .applyToEither(CompletableFuture.supplyAsync(there::hear, own), answer -> answer)
+                        .join();
+
+                assertThat(first.text()).contains("too many reads waiting for a revision for root");
+            }
+        }
+    }
+
+    @Test
+    void theBodyOfATransaction_staysCharged_whileItsChunksWaitForTheStore(Vertx vertx, @TempDir Path chunks) {
+        HeapBudget memory = new HeapBudget(1 << 20);
+        Admission admission = new Admission("requests", "http.requests", 10, 10, memory);
+        Resource stamped = Resource.at(Access.PUBLIC, "/stamped")
+                .serves(
+                        HttpMethod.PUT,
+                        call -> call.metadataBody().compose(body -> {
+                            Command stamp = new Command.Lease(new LeaseChange.Stamp(1, 0, 0));
+                            Command write = new Command.Write(
+                                    FilePath.parse("/f"),
+                                    0,
+                                    new Command.Data.Bytes(body.getBytes()),
+                                    Attributes.NONE,
+                                    Condition.NONE);
+                            return call.executeAll(List.of(stamp, write), body)
+                                    .map(Response.empty(Response.NO_CONTENT));
+                        }))
+                .limitedBy(admission);
+        CompletableFuture<Void> recovered = new CompletableFuture<>();
+        try (DirectoryContentStore store = new DirectoryContentStore(chunks);
+                RunningGateway metroon = new RunningGateway(
+                        vertx,
+                        store,
+                        600_000,
+                        GatewayConfig.loopback("0.1.0-test", 0),
+                        false,
+                        () -> List.of(stamped))) {
+            store.hangUntil(recovered);
+            try (RawConnection leaving = metroon.connect()) {
+                leaving.say("PUT /stamped HTTP/1.1\nHost: localhost\nContent-Length: 100000\n\n" + "x".repeat(100_000));
+                await().until(() -> store.puts() == 1);
+            }
+            await().until(() -> admission.acquired() == 0);
+            long charged = memory.reservedBytes();
+            recovered.complete(null);
+
+            assertThat(charged).isGreaterThanOrEqualTo(100_000);
+            await().until(() -> memory.reservedBytes() == 0);
         }
     }
 
