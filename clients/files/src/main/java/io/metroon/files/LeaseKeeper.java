@@ -414,7 +414,10 @@ final class LeaseKeeper {
         calls.start(
                 () -> calls.client.batch(renewal).thenApply(all -> all.get(0).done()), (renewed, failure) -> {
                     lease.renewing = false;
-                    calls.checksLateWrites |= renewed != null && renewed.lease().checksLateWrites();
+                    if (renewed != null) {
+                        // The level also falls: a restored backup has the leases of its time.
+                        calls.checksLateWrites = renewed.lease().checksLateWrites();
+                    }
                     lease.saw(failure);
                     if (failure == null || failure instanceof RefusedException) {
                         lease.renewedNanos = now;

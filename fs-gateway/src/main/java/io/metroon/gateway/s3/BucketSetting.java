@@ -10,6 +10,7 @@ import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectPolicy;
 import io.metroon.namespace.model.object.ObjectSetting;
 import io.vertx.core.Future;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -65,10 +66,9 @@ enum BucketSetting {
                                         S3Call.notUpgraded("policies beyond reads of prefixes", Feature.POLICIES));
             }
             case LIFECYCLE -> {
+                List<LifecycleRule> unused = LifecycleRule.parse(body, call.knowsVersions());
                 // Nodes of level 13 would follow no rule of such a document.
-                if (LifecycleRule.parse(body, call.knowsVersions()).stream()
-                                .anyMatch(rule -> !rule.tags().isEmpty())
-                        && !call.exchange().has(Feature.ARRIVAL_TIMES)) {
+                if (LifecycleRule.hasTags(body) && !call.exchange().has(Feature.ARRIVAL_TIMES)) {
                     throw S3Call.notUpgraded("rules with tags", Feature.ARRIVAL_TIMES);
                 }
                 yield LifecycleRule.stored(body, call.exchange().has(Feature.ARRIVAL_TIMES));

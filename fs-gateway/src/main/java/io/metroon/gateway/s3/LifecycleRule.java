@@ -138,6 +138,13 @@ record LifecycleRule(
         return enabled;
     }
 
+    /** Whether any rule of a valid document has a tag, also a disabled one. */
+    static boolean hasTags(byte[] document) {
+        return XmlTree.parse(document, "LifecycleConfiguration").children().stream()
+                .flatMap(rule -> filter(rule).children().stream())
+                .anyMatch(child -> child.name().equals("Tag"));
+    }
+
     /** A valid document with an ID in each rule. Tools edit and remove rules by it. */
     private static byte[] withIds(byte[] document) {
         Xml xml = Xml.of("LifecycleConfiguration");

@@ -110,6 +110,17 @@ class S3VersionsTest {
                 key.path("secretAccessKey").asText());
     }
 
+    @Test
+    void aDisabledRuleWithATag_waitsForTheUpgrade() {
+        String rules =
+                "<LifecycleConfiguration><Rule><Status>Disabled</Status><Filter><Tag><Key>a</Key><Value>b</Value></Tag></Filter>"
+                        + "<Expiration><Days>2</Days></Expiration></Rule></LifecycleConfiguration>";
+
+        assertThat(ada.send("PUT /web?lifecycle", rules).body()).contains("rules with tags");
+        gateway.service.raiseLevel();
+        ada.send("PUT /web?lifecycle", rules).ok();
+    }
+
     private void enable() {
         gateway.service.raiseLevel();
         ada.send("PUT /web?versioning", ENABLE).ok();

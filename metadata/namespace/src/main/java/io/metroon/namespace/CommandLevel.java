@@ -25,7 +25,7 @@ final class CommandLevel implements Command.Handler<Integer> {
 
     @Override
     public Integer handle(Command.Delete command) {
-        return command.freesQuota() ? Feature.FREEING_DELETES.level() : of(command.path());
+        return command.freesQuota() ? with(Feature.FREEING_DELETES, command.path()) : of(command.path());
     }
 
     @Override
@@ -196,10 +196,13 @@ final class CommandLevel implements Command.Handler<Integer> {
     public Integer handle(Command.Lease command) {
         return switch (command.change()) {
             case LeaseChange.Open open ->
-                open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES.level() : posix(open.path());
-            case LeaseChange.Delegate delegate when delegate.readOnly() -> Feature.READ_DELEGATIONS.level();
+                with(
+                        open.access() == LeaseChange.Access.TEMPORARY ? Feature.TEMPORARY_FILES : Feature.POSIX,
+                        open.path());
+            case LeaseChange.Delegate delegate
+            when delegate.readOnly() -> with(Feature.READ_DELEGATIONS, delegate.path());
             case LeaseChange.Delegate delegate ->
-                delegate.wide() ? Feature.WIDE_DELEGATIONS.level() : posix(delegate.path());
+                with(delegate.wide() ? Feature.WIDE_DELEGATIONS : Feature.POSIX, delegate.path());
             case LeaseChange.Recover recover -> posix(recover.path());
             case LeaseChange.Wait _ -> Feature.LOCK_WAITS.level();
             case LeaseChange.Acquire _,
@@ -244,6 +247,10 @@ final class CommandLevel implements Command.Handler<Integer> {
             case Query.GetWriter writer -> posix(writer.path());
             case Query.GetConflict _, Query.GetLease _ -> Feature.POSIX.level();
         };
+    }
+
+    private static int with(Feature feature, FilePath path) {
+        return Math.max(feature.level(), of(path));
     }
 
     private static int of(FilePath path) {

@@ -18,7 +18,9 @@ import io.metroon.namespace.codec.ReplyCodec;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.machine.RecordedLog;
 import io.metroon.namespace.machine.Tester;
+import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.ErrorCode;
+import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
 import io.metroon.namespace.store.NamespaceStore;
 import java.io.BufferedInputStream;
@@ -146,6 +148,21 @@ class FeatureLevelTest {
 
         assertThat(CommandCodec.encode(batch, key("2", "client"), 5, level))
                 .isEqualTo(CommandCodec.encode(old, key("2", ""), 5, level));
+    }
+
+    @Test
+    void anAnchorOfALaterLevel_countsAlsoInACommandWithAFeatureOfItsOwn() {
+        FilePath late = path("/f").with(new Anchor.Handle(1, 1, 5));
+        Anchor.Handle handle = new Anchor.Handle(1, 2);
+
+        assertThat(List.of(
+                        new Command.Delete(late, true, false, Condition.NONE, true),
+                        new Command.Lease(
+                                new LeaseChange.Open(handle, late, LeaseChange.Access.TEMPORARY, null, false, false)),
+                        new Command.Lease(new LeaseChange.Delegate(late, "", true, 0, false)),
+                        new Command.Lease(new LeaseChange.Delegate(late, "", false, 0, true))))
+                .extracting(Command::featureLevel)
+                .containsOnly(Feature.LATE_WRITES.level());
     }
 
     @Test
