@@ -57,6 +57,47 @@ tests:
         exp_samples:
           - {labels: '{alertname="MetroonNodeDown"}', value: 1}
 
+  - name: pods stay pending, one after the other, and so have no target
+    interval: 1m
+    input_series:
+      - {series: 'up{job="metroon", instance="a"}', values: '1x39 stale'}
+      - {series: 'up{job="metroon", instance="b"}', values: '1x19 stale'}
+      - {series: 'up{job="metroon", instance="c"}', values: '1 stale'}
+      - {series: 'metroon_voter{job="metroon", instance="a"}', values: '1x39 stale'}
+      - {series: 'metroon_voters{job="metroon", instance="a"}', values: '3x39 stale'}
+      - {series: 'metroon_disks_may_be_lost{job="metroon", instance="a"}', values: '0x19 stale'}
+    promql_expr_test:
+      - eval_time: 19m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="MetroonNoDiskToSpare"}', value: 1}
+          - {labels: '{alertname="MetroonNodeMissing"}', value: 1}
+      - eval_time: 30m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="MetroonNodeMissing"}', value: 1}
+          - {labels: '{alertname="MetroonQuorumLost"}', value: 1}
+      - eval_time: 50m
+        expr: count by (alertname) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="MetroonClusterMissing"}', value: 1}
+
+  - name: a quarantined node refuses the scrape, and a certificate lives for a day
+    interval: 1m
+    input_series:
+      - {series: 'up{job="metroon", instance="a"}', values: '1x10'}
+      - {series: 'up{job="metroon", instance="b"}', values: '1x10'}
+      - {series: 'up{job="metroon", instance="c"}', values: '0x10'}
+      - {series: 'metroon_peers_quarantined{job="metroon", instance="a"}', values: '1x10'}
+      - {series: 'metroon_alarms{job="metroon", instance="a"}', values: '0x10'}
+      - {series: 'metroon_certificate_left_seconds{job="metroon", instance="a"}', values: '80000-60x10'}
+    promql_expr_test:
+      - eval_time: 10m
+        expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
+        exp_samples:
+          - {labels: '{alertname="MetroonNodeDown", instance="c"}', value: 1}
+          - {labels: '{alertname="MetroonQuarantined", instance="c"}', value: 1}
+
   - name: learners count in no quorum, whether they answer or not
     interval: 1m
     input_series:

@@ -11,11 +11,32 @@ groups:
           summary: '{{ $labels.instance }} does not answer'
           runbook: docs/operations/runbooks.md#a-node-does-not-answer
 
+      # Service discovery has no target for a pod that is pending.
+      - alert: MetroonNodeMissing
+        expr: >-
+          min by (job) (metroon_voters and metroon_voter == 1)
+          > count by (job) (up{job=~"metroon.*"} unless on (job, instance) last_over_time(metroon_voter[7d]) == 0)
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.job }} has {{ $value }} voters, and Prometheus finds fewer'
+          runbook: docs/operations/runbooks.md#a-node-does-not-answer
+
+      # It ends after an hour, since the cluster may have been removed on purpose.
+      - alert: MetroonClusterMissing
+        expr: group by (job) (last_over_time(metroon_voter[1h])) unless on (job) up
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'Prometheus finds no node of {{ $labels.job }}'
+          runbook: docs/operations/runbooks.md#the-quorum-is-lost
+
       - alert: MetroonQuorumLost
         # A node counts unless it has last said that it doesn't vote.
         expr: >-
           sum by (job) (up{job=~"metroon.*"} unless on (job, instance) last_over_time(metroon_voter[7d]) == 0)
-          <= count by (job) (up{job=~"metroon.*"} unless on (job, instance) last_over_time(metroon_voter[7d]) == 0) / 2
+          <= (min by (job) (metroon_voters and metroon_voter == 1)
+          or count by (job) (up{job=~"metroon.*"} unless on (job, instance) last_over_time(metroon_voter[7d]) == 0)) / 2
         for: 1m
         labels: {severity: critical}
         annotations:
@@ -39,7 +60,8 @@ groups:
           runbook: docs/operations/runbooks.md#a-node-has-an-alarm
 
       - alert: MetroonQuarantined
-        expr: metroon_quarantined == 1
+        # With users, a quarantined node refuses the scrape.
+        expr: metroon_quarantined == 1 or (up == 0 and on (job) metroon_peers_quarantined > 0)
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} answers no requests, because its state or directory is wrong'
@@ -113,9 +135,9 @@ groups:
           summary: '{{ $labels.instance }} is more than 10,000 log entries behind'
           runbook: docs/operations/runbooks.md#a-node-lags
 
-      # Nodes raise an alarm 30 days before, or when a fifth of the certificate's life is left.
+      # Nodes raise an alarm 30 days before, or when a fifth of the certificate's life is left. Until then a short-lived one is in order.
       - alert: MetroonCertificateRunsOut
-        expr: metroon_certificate_left_seconds < 3 * 24 * 3600
+        expr: metroon_certificate_left_seconds < 3 * 24 * 3600 and metroon_alarms > 0
         labels: {severity: critical}
         annotations:
           summary: 'A certificate of {{ $labels.instance }} runs out in {{ $value | humanizeDuration }}'
@@ -130,7 +152,9 @@ groups:
           runbook: docs/operations/runbooks.md#content-is-missing-or-at-risk
 
       - alert: MetroonNoDiskToSpare
-        expr: metroon_disks_may_be_lost == 0 and on (job) count by (job) (up unless on (job, instance) last_over_time(metroon_voter[7d]) == 0) >= 3
+        expr: >-
+          metroon_disks_may_be_lost == 0 and on (job)
+          (metroon_voters >= 3 or count by (job) (up unless on (job, instance) last_over_time(metroon_voter[7d]) == 0) >= 3)
         for: 10m
         labels: {severity: warning}
         annotations:

@@ -136,6 +136,10 @@ final class HealthReports {
         return mayLead(node) && fresh(node).orElseThrow().needsLogAfter() == 0;
     }
 
+    boolean isQuarantined(int peer) {
+        return fresh(peer).filter(HealthReport::quarantined).isPresent();
+    }
+
     /** Whether a node sent a report recently. */
     boolean isHeard(int node) {
         return fresh(node).isPresent();

@@ -50,6 +50,7 @@ final class NodeHealth<R> {
     private volatile List<String> alarms = List.of();
     private volatile String damage = "";
     private volatile Map<Integer, HealthReports.Dated> machines = Map.of();
+    private volatile int quarantinedPeers;
     private volatile long secondedSlot;
     private volatile boolean contradicted;
     private String setBack = "";
@@ -103,6 +104,10 @@ final class NodeHealth<R> {
     /** Why this node answers no requests; empty if it does. */
     String quarantined() {
         return quarantined;
+    }
+
+    int quarantinedPeers() {
+        return quarantinedPeers;
     }
 
     /** How many quarantines have begun. On any thread. */
@@ -207,6 +212,8 @@ final class NodeHealth<R> {
         tellOthers();
         explainWaiting();
         machines = reports.machines();
+        quarantinedPeers =
+                (int) members().stream().filter(reports::isQuarantined).count();
     }
 
     /** Ends the alarm about a missing leader at once: a node that answers requests must not show it. */

@@ -329,6 +329,11 @@ public final class Replica<R> {
         return loop.health().machines();
     }
 
+    /** How many other members have reported within the last seconds that their state is wrong or can't be written. */
+    public int quarantinedPeers() {
+        return loop.health().quarantinedPeers();
+    }
+
     /** Stops proposing and reading, writes what is queued, closes the log. */
     public CompletableFuture<Void> shutdown() {
         return loop.shutdown();

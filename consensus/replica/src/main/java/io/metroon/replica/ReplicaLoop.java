@@ -233,6 +233,9 @@ final class ReplicaLoop<R> {
 
     private List<String> alarms() {
         List<String> alarms = new ArrayList<>(health.alarms());
+        if (hasFailed()) {
+            alarms.add("this node has stopped, and must be started again: " + failed);
+        }
         if (!snapshots.failure().isEmpty()) {
             alarms.add(snapshots.failure());
         }

@@ -70,8 +70,10 @@ import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -143,7 +145,14 @@ final class NodeComponents {
     private Future<?> reloaded = Future.succeededFuture();
     private String earlyDamage = "";
 
-    private NodeComponents(Vertx vertx, NodeConfig config, Startup startup, NodeFailure onFailure, DirectoryLock lock)
+    /** Pushes onto {@code undo} what closes each part with threads or files. */
+    private NodeComponents(
+            Vertx vertx,
+            NodeConfig config,
+            Startup startup,
+            NodeFailure onFailure,
+            DirectoryLock lock,
+            Deque<Runnable> undo)
             throws IOException {
         this.vertx = vertx;
         this.config = config;
@@ -174,6 +183,7 @@ final class NodeComponents {
             thread.setDaemon(true);
             return thread;
         });
+        undo.push(runs::shutdown);
         files = MapDbRunFiles.open(directory.store(), NoSpaceException::isCauseOf, this::damaged);
         files.hold();
         if (suspicion.isWrong()) {
@@ -181,25 +191,25 @@ final class NodeComponents {
             files.commit(new RunFiles.Saved(SavedState.EMPTY, files.saved().kept()));
         }
         store = new NamespaceStore(files, runs, Runtime.getRuntime().maxMemory() / HEAP_TO_STORE_MEMORY);
+        undo.push(store::close);
 
         LOG.info(
                 "{}",
                 store.reopened()
                         .map(at -> "the store is at slot " + at.revision())
                         .orElse("the store is empty; it is filled from snapshot and log"));
-        try {
-            namespace = new Namespace(store, Limits.DEFAULT);
-        } catch (RuntimeException e) {
-            store.close();
-            runs.shutdown();
-            throw e;
-        }
+        namespace = new Namespace(store, Limits.DEFAULT);
         readers = new QueryThreads(config.node(), READER_THREADS);
+        undo.push(readers::close);
         service = new ReplicatedNamespace(namespace, readers, metrics::onCommitted, suspicion);
         byte[] s3Secret = config.archive() == null ? new byte[0] : NodeS3.secret(config);
         content = new NodeContent(vertx, config, meta, namespace, service, service::clockMillis, keys, guard, s3Secret);
+        undo.push(content::close);
         archiver =
                 config.archive() == null ? null : new Archiver(config.archive(), namespace, service, content, s3Secret);
+        if (archiver != null) {
+            undo.push(archiver::close);
+        }
         listedDisks = startup.disks();
         if (content.disks().hasMissedDisk()) {
             startup.missedDisk();
@@ -220,6 +230,7 @@ final class NodeComponents {
                 readers::executeOrRefuse);
         redundancy = new ContentRedundancy(view);
         surroundings = new ThreadedEnvironment(config.node(), vertx, network.context(), this::fail);
+        undo.push(surroundings::close);
         backups = new NamespaceBackups(vertx, content, namespace);
         List<Facade> facades = new ArrayList<>(content.facades());
         facades.add(new AdminFacade(view, admin, backups));
@@ -275,11 +286,19 @@ final class NodeComponents {
     static NodeComponents open(Vertx vertx, NodeConfig config, Startup startup, NodeFailure onFailure)
             throws IOException {
         DirectoryLock lock = DirectoryLock.take(new NodeDirectory(config.data()).lock());
+        Deque<Runnable> undo = new ArrayDeque<>();
         try {
             PrivateFiles.tighten(config.data(), 0);
             requireNoCopy(new NodeDirectory(config.data()));
-            return new NodeComponents(vertx, config, startup, onFailure, lock);
+            return new NodeComponents(vertx, config, startup, onFailure, lock, undo);
         } catch (IOException | RuntimeException e) {
+            for (Runnable close : undo) {
+                try {
+                    close.run();
+                } catch (RuntimeException also) {
+                    e.addSuppressed(also);
+                }
+            }
             lock.close();
             throw e;
         }
@@ -432,6 +451,7 @@ final class NodeComponents {
         metrics.watch(namespace);
         metrics.watch(NodeVersion.release(), namespace);
         metrics.watch(opened::status, this::alarms);
+        metrics.watchPeers(opened);
         metrics.watch(opened::status, surroundings, readers);
         content.serve(opened, redundancy, listedDisks, upkeep::damage);
         service.serve(opened);

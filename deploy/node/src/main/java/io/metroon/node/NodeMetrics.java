@@ -19,6 +19,7 @@ import io.metroon.node.status.ContentProgress;
 import io.metroon.node.status.DiskStatus;
 import io.metroon.node.tls.NodeCertificates;
 import io.metroon.replica.Observer;
+import io.metroon.replica.Replica;
 import io.metroon.replica.ReplicaStatus;
 import io.metroon.replica.StateDifference;
 import io.metroon.replica.health.DiskSpace;
@@ -131,6 +132,7 @@ final class NodeMetrics implements Observer {
                 "1 on a node that votes",
                 status,
                 s -> s.config().isVoter(s.view().node()) ? 1 : 0);
+        gauge("metroon.voters", "members that vote", status, s -> s.config().voterCount());
         gauge(
                 "metroon.resting",
                 "1 while the cluster has no work and its heartbeats are rare",
@@ -179,6 +181,15 @@ final class NodeMetrics implements Observer {
                     .tags(Tags.of("lane", lane.duty()))
                     .register(registry);
         }
+    }
+
+    /** A quarantined node can't check a login, so only the others can tell of it in a cluster with users. */
+    void watchPeers(Replica<?> replica) {
+        gauge(
+                "metroon.peers.quarantined",
+                "other members that report a state that is wrong or can't be written",
+                replica::quarantinedPeers,
+                count -> count);
     }
 
     /** Adds gauges for the progress of an upgrade. */
@@ -379,7 +390,7 @@ final class NodeMetrics implements Observer {
     }
 
     private static double leads(ReplicaStatus status) {
-        return status.view().role() == CoreView.Role.LEADING ? 1 : 0;
+        return status.view().role() == CoreView.Role.LEADING && status.failed().isEmpty() ? 1 : 0;
     }
 
     private <T> void gauge(String name, String description, Supplier<T> status, ToDoubleFunction<T> value) {

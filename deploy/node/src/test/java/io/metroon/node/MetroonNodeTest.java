@@ -7,18 +7,23 @@ import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.metroon.node.config.Address;
+import io.metroon.node.config.ArchiveSettings;
+import io.metroon.node.config.ContentSettings;
 import io.metroon.node.config.NodeConfig;
 import io.metroon.node.runtime.ThreadExecutor;
+import io.metroon.replica.Replica;
 import io.vertx.core.Vertx;
 import io.vertx.junit5.VertxExtension;
 import java.net.Inet6Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -170,6 +175,45 @@ class MetroonNodeTest {
         }
         nodes.deploy(node);
         nodes.awaitReady(node);
+    }
+
+    @Test
+    void deploy_thatItsArchiveRefuses_leavesNoThread(@TempDir Path disk) throws Exception {
+        NodeConfig found = nodes.found(1).get(0);
+        ContentSettings onDisk =
+                ContentSettings.DEFAULT.withDirectories(List.of(Files.createDirectory(disk.resolve("content"))));
+        NodeConfig node = new NodeConfig(1, found.data(), found.members(), 0, null, onDisk)
+                .withArchive(ArchiveSettings.at("s3://bucket/prefix?unknown=1"));
+        Set<Thread> before = Thread.getAllStackTraces().keySet();
+
+        assertThatExceptionOfType(CompletionException.class)
+                .isThrownBy(() -> nodes.deploy(node))
+                .withMessageContaining("unknown");
+
+        await().untilAsserted(() -> assertThat(Thread.getAllStackTraces().keySet())
+                .filteredOn(thread -> !before.contains(thread))
+                .extracting(Thread::getName)
+                .noneMatch(name -> name.startsWith("metroon-1-")));
+    }
+
+    @Test
+    void aNodeWhoseReplicaHasStopped_hasAnAlarm_andIsNoLeader(Vertx vertx) throws Exception {
+        NodeConfig node = nodes.found(1).get(0);
+        MetroonNode verticle = new MetroonNode(node, (reason, cause) -> {});
+        vertx.deployVerticle(verticle).await();
+        nodes.awaitReady(node);
+
+        assertThat(verticle)
+                .extracting("node.components.replica", type(Replica.class))
+                .satisfies(replica -> replica.damaged("a file is cut"));
+
+        await().until(() -> nodes.send(node, "GET", "/metrics").body().contains("metroon_failed 1"));
+        assertThat(nodes.send(node, "GET", "/metrics").body())
+                .contains("metroon_leader 0")
+                .doesNotContain("metroon_alarms 0");
+        assertThat(nodes.send(node, "GET", "/v1/cluster").body())
+                .contains("this node has stopped")
+                .doesNotContain("\"leader\":\"1\"");
     }
 
     @Test

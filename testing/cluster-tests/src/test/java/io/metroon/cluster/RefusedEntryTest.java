@@ -73,6 +73,11 @@ class RefusedEntryTest {
                 assertThat(send(cluster, 3, "GET", "/v1/fs/applied")).isEqualTo(503);
                 return self(cluster, 3).toString().contains("the state of this node is wrong");
             });
+            await().atMost(SETTLE)
+                    .until(() -> cluster.http()
+                            .send("GET", cluster.url(1) + "/metrics")
+                            .text()
+                            .contains("metroon_peers_quarantined 1"));
         }
     }
 }

@@ -349,7 +349,9 @@ public final class LiveClusterView implements ClusterView, NodeInfo {
                     "an event loop must not read the rows of the status: they may be on the disk");
         }
         Replica<RevisionedReply> serving = replica;
-        int leader = serving == null ? 0 : serving.status().view().leader();
+        int leader = serving == null || !serving.status().failed().isEmpty()
+                ? 0
+                : serving.status().view().leader();
         ClusterStatus.Quorums quorums = new ClusterStatus.Quorums(epoch.phase1Quorum(), epoch.phase2Quorum());
         return new ClusterStatus(
                 identity.cluster().toString(),

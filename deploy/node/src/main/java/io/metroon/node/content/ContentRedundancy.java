@@ -83,7 +83,8 @@ public final class ContentRedundancy {
                     epochStart,
                     alarmAfterNanos);
         } catch (ExecutionException | TimeoutException e) {
-            count = Count.UNKNOWN;
+            // Silence ends no risk.
+            count = new Count(Double.NaN, Double.NaN, false, count.atRisk, count.alarm);
             members = List.of();
         }
     }

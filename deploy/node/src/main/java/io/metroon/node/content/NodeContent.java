@@ -120,14 +120,14 @@ public final class NodeContent {
                 vertx, disk, keys, guard, replica::members, ContentConfig.heapBytesByDefault());
         boolean founder = meta.current().epoch() == 1
                 && meta.current().lists(config.node(), meta.identity().store());
-        store = new NodeChunks(
-                config,
-                replica,
-                founder,
-                namespace,
-                disks,
-                new NodeKeys(config, namespace, replica, log, this::bucketInUse),
-                blocking);
+        try {
+            NodeKeys nodeKeys = new NodeKeys(config, namespace, replica, log, this::bucketInUse);
+            store = new NodeChunks(config, replica, founder, namespace, disks, nodeKeys, blocking);
+        } catch (IOException | RuntimeException refused) {
+            disks.close();
+            nodeDisks.close();
+            throw refused;
+        }
         holdings =
                 new NodeHoldings(namespace, replica, settings, store::placement, clockMillis, directory.keepChunks());
         lost = new LostChunks(directory.lostChunks());

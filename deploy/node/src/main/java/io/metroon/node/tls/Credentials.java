@@ -27,6 +27,7 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -35,6 +36,8 @@ import java.util.stream.Collectors;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What {@link TlsFiles} contained at one moment. Checked and used as read, since the files may change in between.
@@ -199,9 +202,8 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
     /** Whether a node with the same authorities would accept the certificate now, revocations aside. */
     boolean isTrusted(Vertx vertx) {
         try {
-            X509Certificate[] chain = CertificateFactory.getInstance("X.509")
-                    .generateCertificates(new ByteArrayInputStream(certificate.getBytes()))
-                    .toArray(X509Certificate[]::new);
+            X509Certificate[] chain =
+                    certificates(files.certificate(), certificate).toArray(X509Certificate[]::new);
             X509TrustManager trust = (X509TrustManager) new PemTrustOptions()
                     .addCertValue(authority)
                     .getTrustManagerFactory(vertx)
@@ -213,16 +215,57 @@ record Credentials(TlsFiles files, Buffer certificate, Buffer key, Buffer author
         }
     }
 
-    /** The end of the certificate's life. */
+    /** When the certificate runs out, or one of its issuers. */
     Instant expiry() throws IOException {
-        return own().getNotAfter().toInstant();
+        return withIssuers().stream()
+                .map(each -> each.getNotAfter().toInstant())
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
     }
 
-    /** When the certificate should have been renewed: 30 days before its end, or a fifth of its life if that is less. */
+    /** When the first of these should have been renewed: 30 days before its end, or a fifth of its life if that is less. */
     Instant due() throws IOException {
-        Duration fifth =
-                Duration.between(own().getNotBefore().toInstant(), expiry()).dividedBy(5);
-        return expiry().minus(fifth.compareTo(NOTICE) < 0 ? fifth : NOTICE);
+        return withIssuers().stream()
+                .map(each -> {
+                    Instant end = each.getNotAfter().toInstant();
+                    Duration fifth = Duration.between(each.getNotBefore().toInstant(), end)
+                            .dividedBy(5);
+                    return end.minus(fifth.compareTo(NOTICE) < 0 ? fifth : NOTICE);
+                })
+                .min(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /** The certificate and its issuers up to an authority, as far as the files have them. Of several for one issuer, the last to run out. */
+    private List<X509Certificate> withIssuers() throws IOException {
+        List<X509Certificate> authorities = certificates(files.authority(), authority);
+        List<X509Certificate> left = new ArrayList<>(certificates(files.certificate(), certificate));
+        List<X509Certificate> path = new ArrayList<>(List.of(left.removeFirst()));
+        left.addAll(authorities);
+        while (!authorities.contains(path.getLast())) {
+            X500Principal name = path.getLast().getIssuerX500Principal();
+            Optional<X509Certificate> issuer = left.stream()
+                    .filter(each -> each.getSubjectX500Principal().equals(name))
+                    .max(Comparator.comparing(X509Certificate::getNotAfter));
+            if (issuer.isEmpty()) {
+                break;
+            }
+            left.removeIf(each -> each.getSubjectX500Principal().equals(name));
+            path.add(issuer.get());
+        }
+        return path;
+    }
+
+    private static List<X509Certificate> certificates(@Nullable Path file, Buffer content) throws IOException {
+        try {
+            return CertificateFactory.getInstance("X.509")
+                    .generateCertificates(new ByteArrayInputStream(content.getBytes()))
+                    .stream()
+                    .map(X509Certificate.class::cast)
+                    .toList();
+        } catch (GeneralSecurityException e) {
+            throw new IOException(file + " has a damaged certificate", e);
+        }
     }
 
     /** The host names for which the certificate is valid, in lower case. */

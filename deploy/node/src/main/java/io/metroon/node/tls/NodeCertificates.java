@@ -431,7 +431,7 @@ public final class NodeCertificates implements PeerTls {
         List<String> alarms = new ArrayList<>();
         if (Instant.now().isAfter(loaded.due)) {
             alarms.add("a certificate of this node runs out on " + day(loaded.expiry)
-                    + ": replace its files, which needs no restart");
+                    + ", or one of its issuers does: replace its files, which needs no restart");
         }
         if (!refusal.isEmpty()) {
             alarms.add("new certificates are not used: " + refusal);

@@ -116,12 +116,13 @@ class ContentRedundancyTest {
     }
 
     @Test
-    void withoutAnswers_thereIsNoAlarm() throws Exception {
+    void withoutAnswers_aRiskStays() throws Exception {
         nodes("voter", ALL, SOME_LACKING, SOME_LACKING);
         lookTwice();
         answers = false;
         holders.poll(0, 0);
-        assertThat(holders.alarms()).isEmpty();
+        assertThat(holders.alarms()).hasSize(1);
+        assertThat(holders.atRisk()).isEqualTo(1);
         assertThat(holders.holders()).isNaN();
     }
 }

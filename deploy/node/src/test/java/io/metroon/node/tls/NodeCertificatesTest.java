@@ -144,6 +144,18 @@ class NodeCertificatesTest {
     }
 
     @Test
+    void anIssuerThatRunsOutBeforeTheCertificate_isAnAlarm() throws IOException {
+        authority = new Authority(directory.resolve("ending"));
+        authority.create(new Life(100, 95));
+        issue("ending.example");
+
+        NodeCertificates loaded = load(certificate, key);
+
+        assertThat(loaded.secondsLeft()).isBetween(0.0, 7 * 86_400.0);
+        assertThat(loaded.alarms()).singleElement().asString().contains("runs out on");
+    }
+
+    @Test
     void hostNames_followARenewal() throws IOException {
         NodeCertificates loaded = load(certificate, key);
         Set<String> hosts = loaded.hosts();
