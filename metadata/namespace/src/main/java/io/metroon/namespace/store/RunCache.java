@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * one place, by its hash, so there are no locks. Takes at most 9 MiB, and keeps no file mapped. Thread-safe.
  *
  * <p>Most entries are single small rows. A few larger ones serve each read of an open file: the nodes of its pieces, and the first rows of the scans
- * for its name and its extent.
+ * for its name and its extent. So does the row of a user with many groups, for each of its requests.
  */
 @SuppressWarnings("ReferenceEquality") // identity is meant
 final class RunCache {
@@ -99,8 +99,8 @@ final class RunCache {
             if (cached != null && cached.generation() == generation && Arrays.equals(cached.key(), key)) {
                 return cached.value();
             }
-            boolean isNode = Table.PIECE.hasPlace(key);
-            Range range = isNode ? rangeFrom(key) : null;
+            boolean mayBeLarge = Table.PIECE.hasPlace(key) || Table.USER.hasPlace(key);
+            Range range = mayBeLarge ? rangeFrom(key) : null;
             if (range != null) {
                 return range.rows().get(0).value();
             }
@@ -108,7 +108,7 @@ final class RunCache {
             int bytes = key.length + value.length;
             if (bytes <= (value.length == 0 ? ABSENT_KEY_BYTES_MAX : ROW_BYTES_MAX)) {
                 rows.lazySet(slot, new Cached(generation, key, value));
-            } else if (isNode && value.length > 0 && bytes <= RANGE_BYTES_MAX) {
+            } else if (mayBeLarge && value.length > 0 && bytes <= RANGE_BYTES_MAX) {
                 ranges.lazySet(rangeSlot(key), new Range(generation, key, List.of(new Row(key, value)), false));
             }
             return value;

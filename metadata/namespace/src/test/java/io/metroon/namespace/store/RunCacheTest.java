@@ -15,13 +15,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the cache and the runs remember never changes an answer. */
 class RunCacheTest {
 
-    private static final List<Table> TABLES = List.of(Table.DENTRY, Table.NAME, Table.EXTENT, Table.PIECE);
+    private static final List<Table> TABLES = List.of(Table.DENTRY, Table.NAME, Table.EXTENT, Table.PIECE, Table.USER);
 
     /** A removed row, and one for each size that the cache tells apart. */
     private static final int[] VALUE_BYTES = {0, 20, 20, 7_000, 13_000};
@@ -55,6 +56,19 @@ class RunCacheTest {
             }
             assertThat(refused).isBetween(1, READS / 2 - 1);
         }
+    }
+
+    @Test
+    void theRowOfAUserWithManyGroups_isOnTheHeapAfterOneRead() {
+        byte[] name = {'a', 'd', 'a'};
+        byte[] place = Table.USER.place(name);
+        RowTree tree = new RowTree();
+        tree.put(place, new byte[5_000]);
+        Layers layers =
+                new RunCache().over(List.of(new Run(List.of(new Run.Part(tree.version(), place, place, true)))));
+
+        assertThat(layers.get(Table.USER, name)).hasSize(5_000);
+        assertThat(layers.onHeap().get(Table.USER, name)).hasSize(5_000);
     }
 
     private static RowKey.Encoded key(Random random, int numbers) {
