@@ -102,7 +102,7 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
     long needsLogAfter() {
         return switch (step) {
             case NONE -> 0;
-            case FETCHING -> fetch.slot();
+            case FETCHING -> fetch.isPaused() ? 0 : fetch.slot();
             case LOADING, CATCHING_UP -> Math.max(loadedSlot, loop.applied());
         };
     }

@@ -13,10 +13,10 @@ class LogRetentionTest {
         retention.needed(2, 100, 0);
         retention.needed(3, 200, 1_000);
         assertThat(retention.neededAfter(2_000)).isEqualTo(100);
-        assertThat(retention.neededAfter(3_500)).isEqualTo(200);
+        assertThat(retention.neededAfter(9_500)).isEqualTo(200);
 
-        retention.needed(3, 0, 3_500);
-        assertThat(retention.neededAfter(3_500)).isEqualTo(Long.MAX_VALUE);
+        retention.needed(3, 0, 9_500);
+        assertThat(retention.neededAfter(9_500)).isEqualTo(Long.MAX_VALUE);
     }
 
     @Test

@@ -461,7 +461,7 @@ final class NodeMetrics implements Observer {
 
     @Override
     public void onSnapshotFailed(IOException reason) {
-        LOG.warn("a snapshot could not be written; the log is kept until one succeeds", reason);
+        LOG.warn("a snapshot could not be written or received; the log is kept until one succeeds", reason);
     }
 
     @Override

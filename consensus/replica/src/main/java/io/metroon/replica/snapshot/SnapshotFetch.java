@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * On the loop; disk work runs on the snapshot lane.
  *
  * <p>Often only one peer still has the state, and a failed fetch loses all its chunks. So a silent peer is waited for as long as the fetch has
- * taken, which at most doubles its time. After a failure of this node's disk, the next fetch pauses in proportion to the work that was lost.
+ * taken, which at most doubles its time. After a failure of this node's disk, the next fetch pauses in proportion to the chunks that were lost.
  */
 public final class SnapshotFetch {
     /** Only so many chunks from the first unwritten one on are requested. That bounds those in memory when the disk is slow. */
@@ -32,7 +32,7 @@ public final class SnapshotFetch {
     /** How long to wait for a silent peer at most. */
     private static final int SILENT_TICKS_MAX = 12_000;
 
-    private static final int PAUSE_FACTOR = 4;
+    private static final int PAUSE_TICKS_A_CHUNK = 10;
     private static final int PAUSE_TICKS_MAX = 60_000;
 
     /** How long to wait for a peer that says it is busy: its disk may hang. */
@@ -62,6 +62,7 @@ public final class SnapshotFetch {
     /** Those of them that were answered, since the last that was not. */
     private int denied;
 
+    private int received;
     private long beganAt;
     private long lastChunkAt;
     private long pausedUntil;
@@ -145,9 +146,15 @@ public final class SnapshotFetch {
         source = peers.indexOf(from);
         fruitless = 0;
         denied = 0;
-        if (ticks >= pausedUntil) {
+        received = 0;
+        if (!isPaused()) {
             begin();
         }
+    }
+
+    /** Whether a fetch has to wait before it asks any peer. */
+    public boolean isPaused() {
+        return ticks < pausedUntil;
     }
 
     private void begin() {
@@ -186,7 +193,7 @@ public final class SnapshotFetch {
     /** What the fetch is doing, for the operator; only while it is under way. */
     public String progress() {
         SnapshotManifest known = manifest;
-        if (ticks < pausedUntil) {
+        if (isPaused()) {
             return "pauses, since its disk could not take the state";
         } else if (known == null) {
             return "waits for node " + peer() + " to compute the checksums of the state";
@@ -212,7 +219,7 @@ public final class SnapshotFetch {
 
     /** Takes a peer's manifest. One that is damaged or of another cluster is ignored; another peer is asked later. */
     public void onManifest(SnapshotMessage.ManifestReply reply, io.metroon.consensus.epoch.ClusterId cluster) {
-        if (!active || ticks < pausedUntil || manifest != null || reply.encoded().length == 0) {
+        if (!active || isPaused() || manifest != null || reply.encoded().length == 0) {
             return;
         }
         SnapshotManifest offered;
@@ -277,6 +284,7 @@ public final class SnapshotFetch {
         progressAt = ticks;
         turnedAt = ticks;
         lastChunkAt = ticks;
+        received++;
         fruitless = 0;
         denied = 0;
         onDisk(
@@ -378,7 +386,7 @@ public final class SnapshotFetch {
                     diskWork--;
                     if (mine == attempt) {
                         abandon();
-                        pausedUntil = ticks + Math.min(PAUSE_FACTOR * (lastChunkAt - beganAt), PAUSE_TICKS_MAX);
+                        pausedUntil = ticks + Math.min((long) PAUSE_TICKS_A_CHUNK * received, PAUSE_TICKS_MAX);
                         listener.broken(e);
                     }
                 });
