@@ -96,7 +96,7 @@ tests:
         expr: count by (alertname, instance) (ALERTS{alertstate="firing"})
         exp_samples:
           - {labels: '{alertname="MetroonNodeDown", instance="c"}', value: 1}
-          - {labels: '{alertname="MetroonQuarantined", instance="c"}', value: 1}
+          - {labels: '{alertname="MetroonPeerQuarantined"}', value: 1}
 
   - name: learners count in no quorum, whether they answer or not
     interval: 1m

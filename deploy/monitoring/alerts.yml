@@ -60,11 +60,19 @@ groups:
           runbook: docs/operations/runbooks.md#a-node-has-an-alarm
 
       - alert: MetroonQuarantined
-        # With users, a quarantined node refuses the scrape.
-        expr: metroon_quarantined == 1 or (up == 0 and on (job) metroon_peers_quarantined > 0)
+        expr: metroon_quarantined == 1
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} answers no requests, because its state or directory is wrong'
+          runbook: docs/operations/runbooks.md#a-node-is-quarantined
+
+      # With users, a quarantined node refuses the scrape.
+      - alert: MetroonPeerQuarantined
+        expr: max by (job) (metroon_peers_quarantined) > 0 unless on (job) metroon_quarantined == 1
+        for: 2m
+        labels: {severity: critical}
+        annotations:
+          summary: 'A node of {{ $labels.job }} tells the others that its state is wrong or cannot be written; metroon status shows which'
           runbook: docs/operations/runbooks.md#a-node-is-quarantined
 
       - alert: MetroonStatesDiffer
