@@ -99,8 +99,7 @@ final class Requests {
             return sender.send(plain, deadlineNanos);
         }
         KeyedOperation first = changes.get(0);
-        boolean renews = operations.size() == 1 && first.operation() instanceof LeaseOperation.Renew;
-        HttpCall call = renews ? plain.pressing() : plain;
+        HttpCall call = onlyKeepLeases(operations) ? plain.pressing() : plain;
         return first.hasCallersKey()
                 ? sender.send(call.withKey(first.key()), deadlineNanos)
                 : once(
@@ -355,6 +354,16 @@ final class Requests {
                         : "an operation can't be encoded: " + failure);
         invalid.initCause(failure);
         return invalid;
+    }
+
+    private static boolean onlyKeepLeases(List<KeyedOperation> operations) {
+        for (KeyedOperation keyed : operations) {
+            if (!(keyed.operation() instanceof LeaseOperation.Renew
+                    || keyed.operation() instanceof LeaseOperation.Get)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     private static boolean needProtobuf(List<Operation> operations) {

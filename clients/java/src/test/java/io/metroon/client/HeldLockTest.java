@@ -9,6 +9,7 @@ import io.metroon.client.loopback.LoopbackCluster;
 import io.vertx.core.Vertx;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -57,7 +58,10 @@ class HeldLockTest {
             cluster.node(1).refuse(20, 404, "ESTALE");
 
             assertThatExceptionOfType(RefusedException.class)
-                    .isThrownBy(() -> client.blocking().execute(new LeaseOperation.Renew(1)));
+                    .isThrownBy(() -> client.blocking()
+                            .batch(List.of(new LeaseOperation.Renew(1), new LeaseOperation.Get(2)))
+                            .get(0)
+                            .done());
             assertThat(cluster.node(1).requests()).isNotEmpty().allMatch(request -> request.endsWith(" u=0"));
         }
     }

@@ -23,10 +23,11 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -59,8 +60,6 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     /** There is one spare connection for so many others, so that they too fit into the file descriptors. */
     private static final int OPEN_TO_SPARE = 16;
 
-    private static final int SPARE_SECONDS = 10;
-
     private static final Quota CLIENTS = new Quota(2);
     private static final Quota MEMBERS = new Quota(8);
 
@@ -84,10 +83,12 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
     private final NodeConfig config;
     private final Map<InetAddress, Integer> openByAddress = new HashMap<>();
     private final Map<InetAddress, Integer> newByAddress = new HashMap<>();
+    /** The address of each spare connection. */
+    private final List<InetAddress> spares = new ArrayList<>();
+
     private final PendingHeads heads = new PendingHeads(Runtime.getRuntime().maxMemory() / 16);
     private long newSinceNanos;
     private int open;
-    private int spare;
     private long warnedNanos = System.nanoTime() - WARNING_INTERVAL_NANOS;
 
     private ConnectionLimit(NodeConfig config) {
@@ -179,8 +180,8 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         boolean tooFast = quota == MEMBERS && countNew(address) > OF_NODES_A_SECOND_MAX;
         if (tooFast || open >= openMax || quota.open.get() >= most || ofAddress >= (openMax + 1) / 2) {
             warn(address, ofAddress);
-            if (quota == CLIENTS && spare < Math.clamp(openMax / OPEN_TO_SPARE, 1, SPARE_MAX)) {
-                acceptAsSpare(context, connection);
+            if (quota == CLIENTS && hasSpareFor(address, openMax)) {
+                acceptAsSpare(context, connection, address);
             } else {
                 connection.unsafe().closeForcibly();
             }
@@ -202,17 +203,15 @@ final class ConnectionLimit extends ChannelInboundHandlerAdapter {
         context.fireChannelRead(message);
     }
 
-    private void acceptAsSpare(ChannelHandlerContext context, Channel connection) {
-        spare++;
-        SpareConnections.add(connection);
-        Runnable close = () -> {
-            var unused = connection.close();
-        };
-        Future<?> end = context.executor().schedule(close, SPARE_SECONDS, TimeUnit.SECONDS);
-        connection.closeFuture().addListener(closed -> {
-            end.cancel(false);
-            context.executor().execute(() -> spare--);
-        });
+    private boolean hasSpareFor(InetAddress address, long openMax) {
+        int most = Math.clamp(openMax / OPEN_TO_SPARE, 2, SPARE_MAX);
+        return spares.size() < most && Collections.frequency(spares, address) < most / 2;
+    }
+
+    private void acceptAsSpare(ChannelHandlerContext context, Channel connection, InetAddress address) {
+        spares.add(address);
+        SpareConnections.add(connection, context.executor());
+        connection.closeFuture().addListener(closed -> context.executor().execute(() -> spares.remove(address)));
         heads.watch(connection);
         context.fireChannelRead(connection);
     }

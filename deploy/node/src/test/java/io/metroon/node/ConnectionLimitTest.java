@@ -64,13 +64,14 @@ final class ConnectionLimitTest {
             await().until(() -> ask("127.0.0.1", port, "/health/live").startsWith("HTTP/1.1 200"));
             await().until(() -> ask("127.0.0.1", port, "/peer/v1/chunks/x").startsWith("HTTP/1.1 40"));
 
-            // The only spare connection is taken, and is closed after some seconds.
+            // One address gets one of the two spare connections, and keeps it for some seconds.
             await().until(() -> {
-                silent.add(connect("127.0.0.4", port));
-                return ask("127.0.0.1", port, "/health/live").isEmpty();
+                silent.addAll(List.of(connect("127.0.0.4", port), connect("127.0.0.4", port)));
+                return ask("127.0.0.4", port, "/health/live").isEmpty()
+                        && ask("127.0.0.1", port, "/health/live").startsWith("HTTP/1.1 200");
             });
             await().atMost(Duration.ofMinutes(1))
-                    .until(() -> ask("127.0.0.1", port, "/health/live").startsWith("HTTP/1.1 200"));
+                    .until(() -> ask("127.0.0.4", port, "/health/live").startsWith("HTTP/1.1 200"));
 
             silent.get(0).close();
             await().until(() -> ask("127.0.0.1", port, "/v1").contains("\"version\""));

@@ -167,12 +167,7 @@ public final class FairQueue {
          */
         public Future<Void> enqueue(String name) {
             synchronized (FairQueue.this) {
-                Client known = clients.get(name);
-                if (known == null || !floods(known)) {
-                    interactive = name;
-                    interactiveNanos = clockNanos.getAsLong();
-                }
-                return enter(name, isShared(name));
+                return enter(name, arrive(name));
             }
         }
 
@@ -183,9 +178,10 @@ public final class FairQueue {
             }
         }
 
-        /** The same for a pressing request, for which nobody is throttled either. */
+        /** The same for a pressing request. */
         public Future<Void> enqueuePressing(String name) {
             synchronized (FairQueue.this) {
+                boolean unused = arrive(name);
                 return enter(PRESSING + name, true);
             }
         }
@@ -271,9 +267,14 @@ public final class FairQueue {
         }
     }
 
-    /** Whether another client than this one has used the node lately. */
-    private boolean isShared(String name) {
+    /** Notes a request that others give way to, and returns whether another client than this one has used the node lately. */
+    private boolean arrive(String name) {
         long now = clockNanos.getAsLong();
+        Client known = clients.get(name);
+        if (known == null || !floods(known)) {
+            interactive = name;
+            interactiveNanos = now;
+        }
         if (!name.equals(newest)) {
             shared = !newest.isEmpty();
             sharedNanos = now;

@@ -58,9 +58,9 @@ public final class ContentReader {
         return new ContentReader(view, store, budget, client);
     }
 
-    /** This reader within the share of memory of the client with this address. */
-    public ContentReader forClient(String address) {
-        return new ContentReader(service, store, budget, address);
+    /** This reader within the share of memory of a user, or of an address. */
+    public ContentReader forClient(String name) {
+        return new ContentReader(service, store, budget, name);
     }
 
     /**

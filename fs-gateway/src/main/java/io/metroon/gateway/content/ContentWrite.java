@@ -38,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * @param begins parts of existing files that come before the bytes sent
  * @param ends parts of existing files that come after the bytes sent
  * @param together commands that take effect in the same step, or not at all
- * @param client address of the client, for its share of the heap budget; empty for none
+ * @param client the user, or else the address, for its share of the heap budget; empty for none
  * @param announced how many bytes the client says it sends; 0 if it doesn't
  * @param place where a part goes; absent for the whole content
  * @param object present if the content becomes an object, whose rules replace those of path, attributes and condition

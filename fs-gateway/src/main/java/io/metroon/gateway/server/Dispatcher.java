@@ -185,8 +185,9 @@ public final class Dispatcher {
             Facade facade,
             Resource resource) {
         try {
+            boolean isSpare = SpareConnections.take(request);
             if (!resource.isUrgent()) {
-                if (resource.access() != Access.PEER && SpareConnections.carry(request)) {
+                if (isSpare && resource.access() != Access.PEER) {
                     throw HttpErrors.unavailable(
                             "too many connections, in all or from this address (http.connectionsMax)");
                 }
@@ -216,7 +217,7 @@ public final class Dispatcher {
             });
             Action action = exchange -> perform(admitted.result().action(), resource, exchange);
             return begun.isComplete() ? begun.compose(action::answer) : later(request, action, begun);
-        } catch (RuntimeException refused) {
+        } catch (RuntimeException | Error refused) {
             return Future.failedFuture(refused);
         }
     }
@@ -240,10 +241,10 @@ public final class Dispatcher {
         String name = exchange.userOrClient();
         if (RequestHeaders.isBackground(exchange.headers())) {
             return ticket.enqueueBackground(name);
-        } else if (RequestHeaders.isPressing(exchange.headers())) {
-            return ticket.enqueuePressing(name);
+        } else if (resource.isSearch()) {
+            return ticket.enqueueSearch(name);
         }
-        return resource.isSearch() ? ticket.enqueueSearch(name) : ticket.enqueue(name);
+        return RequestHeaders.isPressing(exchange.headers()) ? ticket.enqueuePressing(name) : ticket.enqueue(name);
     }
 
     private Future<Response> perform(Action action, Resource resource, Exchange exchange) {

@@ -84,7 +84,8 @@ public final class ResponseWriter {
                     }
                     if (unread) {
                         drainAndClose(request);
-                    } else if (SpareConnections.carry(request)) {
+                    }
+                    if (SpareConnections.carry(request) && (!unread || request.version() == HttpVersion.HTTP_2)) {
                         request.connection().shutdown();
                     }
                 });

@@ -80,6 +80,15 @@ final class FairQueueTest {
     }
 
     @Test
+    void aClientThatOnlyRenews_limitsTheOthers() {
+        assertThat(atOnce(() -> {
+                    queue.ticket(false).enqueuePressing("holder");
+                    return send("greedy", SERVED_MAX + 1);
+                }))
+                .endsWith(true, false);
+    }
+
+    @Test
     void aRequestWhoseClientLeftDuringItsLogin_isNotServed() {
         Future<Void> turn = atOnce(() -> {
             FairQueue.Ticket ticket = queue.ticket(false);
