@@ -9,13 +9,16 @@ import io.metroon.content.ContentStoreException;
 import io.metroon.content.SharedStore;
 import io.metroon.content.Transfers;
 import io.metroon.localcluster.BackupCheck.ChunkTotal;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.dump.DamagedSnapshotException;
 import io.metroon.namespace.dump.RevisionJump;
+import io.metroon.namespace.dump.SnapshotReader;
 import io.metroon.namespace.extent.StoredKeys;
 import io.metroon.namespace.machine.Namespace;
 import io.metroon.namespace.model.Chunk;
 import io.metroon.namespace.model.DataKey;
 import io.metroon.namespace.model.Keyring;
+import io.metroon.namespace.usage.UpgradeHold;
 import io.metroon.node.backup.ContentReader;
 import io.metroon.node.config.ClusterBootstrap;
 import io.metroon.node.config.NodeConfig;
@@ -223,6 +226,9 @@ public record Restore(
         requireSound(Objects.requireNonNull(snapshot));
         ChunkTotal held = held(snapshot);
         Optional<String> location = location(snapshot);
+        if (location.isPresent() && !recipients.isEmpty()) {
+            requireEncryption(snapshot);
+        }
         RestoredKeys keys = keys(snapshot, location, founding);
         ChunkTotal lacking;
         if (location.isPresent()) {
@@ -269,6 +275,23 @@ public record Restore(
                 lacking,
                 location,
                 keys.keys().map(Keyring::recipients).orElse(List.of()));
+    }
+
+    /** A hold promises the way back to a release that would find no encrypted chunk. */
+    private static void requireEncryption(SnapshotStore.Snapshot snapshot) throws IOException, LocalClusterException {
+        try (InputStream head = snapshot.openStream();
+                InputStream rows = snapshot.openStream()) {
+            int level = new SnapshotReader(Replica.stateIn(head))
+                    .header()
+                    .counters()
+                    .level();
+            if (!Feature.ENCRYPTION.isIn(level) && UpgradeHold.isIn(Replica.stateIn(rows))) {
+                throw LocalClusterException.refused(
+                        "EINVAL",
+                        "this cluster's upgrade is held at feature level " + level
+                                + ", which has no encryption. Restore it without recipients, and add them after \"metroon upgrade finalize\"");
+            }
+        }
     }
 
     private RestoredKeys keys(SnapshotStore.Snapshot snapshot, Optional<String> location, ClusterBootstrap founding)

@@ -1,8 +1,10 @@
 package io.metroon.localcluster.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.namespace.FeatureLevel;
 import io.metroon.node.MetroonNode;
@@ -161,6 +163,12 @@ class ReleasedStateTest {
     @Tag("full")
     void aBackupWithoutContent_isRestoredOverItsBucket_andStaysHeld(Release release) throws Exception {
         try (BucketServer bucket = bucketOf(release)) {
+            String recipient =
+                    new X25519KeyPairGenerator().generateKeyPair().getPublic().toString();
+            assertThatThrownBy(
+                            () -> restore("in-bucket/backup", "--bucket", bucket.location(), "--recipient", recipient))
+                    .hasMessageContaining("which has no encryption");
+
             restore("in-bucket/backup", "--bucket", bucket.location());
             Gateway node = new Gateway(port, "");
             node.awaitReady();

@@ -219,10 +219,15 @@ public final class DepartureCensus {
 
     /** A release without a survey still tells up to where it has everything. */
     private boolean isTooOldToAsk(ClusterStatus.Node member) {
-        return member.disks().isEmpty() && member.content().completeUpTo() >= revision;
+        return lacksSurvey(member) && member.content().completeUpTo() >= revision;
     }
 
-    /** A member that fails to answer gets a second chance, and is then left out. The leaving one and an earlier release get none. */
+    /** The survey came with the release that began to report its level. */
+    private static boolean lacksSurvey(ClusterStatus.Node member) {
+        return member.release() != null && member.release().newestLevel() == 0;
+    }
+
+    /** A member that fails to answer gets a second chance, and is then left out. The leaving one and a release without a survey get none. */
     private Map<Integer, List<State>> ask(List<Chunk> chunks) throws ContentStoreException {
         Map<Integer, Future<List<State>>> asked = new HashMap<>();
         answering.forEach((node, peer) ->
@@ -238,7 +243,7 @@ public final class DepartureCensus {
             List<State> states = Transfers.await(node.getValue().toCompletionStage());
             if (states.isEmpty()
                     && number != leaving
-                    && !copies.member(number).orElseThrow().disks().isEmpty()) {
+                    && !lacksSurvey(copies.member(number).orElseThrow())) {
                 states = askInPieces(Objects.requireNonNull(answering.get(number)), chunks);
             }
             answers.put(number, states);

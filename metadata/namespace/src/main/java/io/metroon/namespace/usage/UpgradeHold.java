@@ -1,6 +1,14 @@
 package io.metroon.namespace.usage;
 
+import io.metroon.namespace.dump.SnapshotReader;
+import io.metroon.namespace.run.Row;
+import io.metroon.namespace.store.RowKey;
+import io.metroon.namespace.store.Table;
 import io.metroon.namespace.store.View;
+import java.io.IOException;
+import java.io.InputStream;
+import java.util.Arrays;
+import java.util.Iterator;
 
 /**
  * An operator's order to stay at the feature level in force, so that nodes can return to their earlier release.
@@ -12,9 +20,22 @@ import io.metroon.namespace.store.View;
 public final class UpgradeHold {
     public static final String GROUP = "metroon-upgrade-hold";
 
+    private static final RowKey ROW = new UsageKey.Limited(new UsageKey.OfOwner(true, GROUP));
+
     private UpgradeHold() {}
 
     public static boolean isIn(View view) {
-        return view.contains(new UsageKey.Limited(new UsageKey.OfOwner(true, GROUP)));
+        return view.contains(ROW);
+    }
+
+    /** The same in a snapshot. */
+    public static boolean isIn(InputStream snapshot) throws IOException {
+        byte[] wanted = ROW.bytes();
+        for (Iterator<Row> rows = new SnapshotReader(snapshot).rows(Table.USAGE); rows.hasNext(); ) {
+            if (Arrays.equals(rows.next().key(), wanted)) {
+                return true;
+            }
+        }
+        return false;
     }
 }
