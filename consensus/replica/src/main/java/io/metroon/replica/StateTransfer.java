@@ -98,7 +98,7 @@ final class StateTransfer<R> implements SnapshotFetch.Listener {
         return progress;
     }
 
-    /** The slot after which this node needs the log of its peers; 0 if there is no transfer. */
+    /** The slot after which this node needs the log of its peers; 0 if there is no transfer, or it pauses. */
     long needsLogAfter() {
         return switch (step) {
             case NONE -> 0;

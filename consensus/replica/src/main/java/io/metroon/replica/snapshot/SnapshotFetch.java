@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * On the loop; disk work runs on the snapshot lane.
  *
  * <p>Often only one peer still has the state, and a failed fetch loses all its chunks. So a silent peer is waited for as long as the fetch has
- * taken, which at most doubles its time. After a failure of this node's disk, the next fetch pauses in proportion to the chunks that were lost.
+ * taken, which at most doubles its time. After a failure of this node's disk, the next fetch pauses in proportion to the state,
+ * all of which its sender reads for each attempt.
  */
 public final class SnapshotFetch {
     /** Only so many chunks from the first unwritten one on are requested. That bounds those in memory when the disk is slow. */
@@ -62,7 +63,6 @@ public final class SnapshotFetch {
     /** Those of them that were answered, since the last that was not. */
     private int denied;
 
-    private int received;
     private long beganAt;
     private long lastChunkAt;
     private long pausedUntil;
@@ -146,7 +146,6 @@ public final class SnapshotFetch {
         source = peers.indexOf(from);
         fruitless = 0;
         denied = 0;
-        received = 0;
         if (!isPaused()) {
             begin();
         }
@@ -284,7 +283,6 @@ public final class SnapshotFetch {
         progressAt = ticks;
         turnedAt = ticks;
         lastChunkAt = ticks;
-        received++;
         fruitless = 0;
         denied = 0;
         onDisk(
@@ -386,7 +384,8 @@ public final class SnapshotFetch {
                     diskWork--;
                     if (mine == attempt) {
                         abandon();
-                        pausedUntil = ticks + Math.min((long) PAUSE_TICKS_A_CHUNK * received, PAUSE_TICKS_MAX);
+                        long chunks = manifest == null ? 0 : manifest.chunks().size();
+                        pausedUntil = ticks + Math.min(PAUSE_TICKS_A_CHUNK * chunks, PAUSE_TICKS_MAX);
                         listener.broken(e);
                     }
                 });
