@@ -95,11 +95,11 @@ final class Requests {
 
     private CompletableFuture<HttpReply> send(HttpCall plain, List<KeyedOperation> operations, long deadlineNanos) {
         List<KeyedOperation> changes = KeyedOperation.changes(operations);
+        HttpCall call = onlyKeepLeases(operations) ? plain.pressing() : plain;
         if (changes.isEmpty()) {
-            return sender.send(plain, deadlineNanos);
+            return sender.send(call, deadlineNanos);
         }
         KeyedOperation first = changes.get(0);
-        HttpCall call = onlyKeepLeases(operations) ? plain.pressing() : plain;
         return first.hasCallersKey()
                 ? sender.send(call.withKey(first.key()), deadlineNanos)
                 : once(
@@ -363,7 +363,7 @@ final class Requests {
                 return false;
             }
         }
-        return true;
+        return !operations.isEmpty();
     }
 
     private static boolean needProtobuf(List<Operation> operations) {

@@ -62,6 +62,8 @@ class HeldLockTest {
                             .batch(List.of(new LeaseOperation.Renew(1), new LeaseOperation.Get(2)))
                             .get(0)
                             .done());
+            assertThatExceptionOfType(RefusedException.class)
+                    .isThrownBy(() -> client.blocking().execute(new LeaseOperation.Get(2)));
             assertThat(cluster.node(1).requests()).isNotEmpty().allMatch(request -> request.endsWith(" u=0"));
         }
     }

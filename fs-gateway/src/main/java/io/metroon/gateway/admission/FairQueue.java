@@ -85,6 +85,10 @@ public final class FairQueue {
     /** The requests of one client. */
     private static final class Client {
         final String name;
+
+        /** The client whose other requests don't throttle these. */
+        final String owner;
+
         /** Oldest first; some may have ended. */
         final Queue<Ticket> served = new ArrayDeque<>();
 
@@ -96,6 +100,7 @@ public final class FairQueue {
 
         Client(String name) {
             this.name = name;
+            owner = name.startsWith(PRESSING) ? name.substring(PRESSING.length()) : name;
         }
 
         boolean isBackground() {
@@ -167,7 +172,7 @@ public final class FairQueue {
          */
         public Future<Void> enqueue(String name) {
             synchronized (FairQueue.this) {
-                return enter(name, arrive(name));
+                return enter(name, arrive(name, floods(name)));
             }
         }
 
@@ -181,8 +186,7 @@ public final class FairQueue {
         /** The same for a pressing request. */
         public Future<Void> enqueuePressing(String name) {
             synchronized (FairQueue.this) {
-                boolean unused = arrive(name);
-                return enter(PRESSING + name, true);
+                return enter(PRESSING + name, arrive(name, floods(PRESSING + name) || floods(name)));
             }
         }
 
@@ -268,10 +272,9 @@ public final class FairQueue {
     }
 
     /** Notes a request that others give way to, and returns whether another client than this one has used the node lately. */
-    private boolean arrive(String name) {
+    private boolean arrive(String name, boolean floods) {
         long now = clockNanos.getAsLong();
-        Client known = clients.get(name);
-        if (known == null || !floods(known)) {
+        if (!floods) {
             interactive = name;
             interactiveNanos = now;
         }
@@ -347,13 +350,18 @@ public final class FairQueue {
     }
 
     private boolean isThrottled(Client client, long nowNanos) {
-        if (interactive.isEmpty() || interactive.equals(client.name)) {
+        if (interactive.isEmpty() || interactive.equals(client.owner)) {
             return false;
         }
         long silentNanos = nowNanos - interactiveNanos;
         return floods(client)
                 ? silentNanos < THROTTLE_NANOS
                 : client.isBackground() && silentNanos < BACKGROUND_THROTTLE_NANOS;
+    }
+
+    private boolean floods(String name) {
+        Client known = clients.get(name);
+        return known != null && floods(known);
     }
 
     private boolean floods(Client client) {

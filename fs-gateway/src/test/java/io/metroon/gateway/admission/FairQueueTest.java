@@ -89,6 +89,15 @@ final class FairQueueTest {
     }
 
     @Test
+    void theRenewalsOfAClientAlone_haveNoLimit() {
+        assertThat(atOnce(() -> IntStream.range(0, 200)
+                        .mapToObj(each ->
+                                queue.ticket(false).enqueuePressing("mounts").succeeded())
+                        .toList()))
+                .containsOnly(true);
+    }
+
+    @Test
     void aRequestWhoseClientLeftDuringItsLogin_isNotServed() {
         Future<Void> turn = atOnce(() -> {
             FairQueue.Ticket ticket = queue.ticket(false);

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param trustedProxies addresses and networks whose {@code Forwarded} and {@code X-Forwarded-*} are trusted. Default:
  *     this machine.
  * @param corsOrigins other origins whose web pages may read responses and change files. Default: none.
- * @param connectionsMax open connections; never more than half of the process's file descriptors. Default:
+ * @param connectionsMax open connections, without the spare ones; never more than half of the process's file descriptors. Default:
  *     {@code 4096}.
  * @param idleSeconds how long a connection may be silent; 48 times as long while the node works on a request that has
  *     arrived whole. At least 61, since a request may wait for 60. Default: {@code 75}.
