@@ -26,7 +26,7 @@ final class Snapshots<R> {
     /** Ticks for which all snapshots are kept after a peer requested one. */
     private static final int SERVED_TICKS = 1_000;
 
-    /** The same while that peer may go on. No other node may have its state, but holding one takes disk space. */
+    /** The same while that peer may go on. Perhaps no other node has that state, but holding it takes disk space. */
     private static final int STALLED_TICKS = 60_000;
 
     private final ReplicaLoop<R> loop;

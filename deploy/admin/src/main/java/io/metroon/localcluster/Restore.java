@@ -226,9 +226,6 @@ public record Restore(
         requireSound(Objects.requireNonNull(snapshot));
         ChunkTotal held = held(snapshot);
         Optional<String> location = location(snapshot);
-        if (location.isPresent() && !recipients.isEmpty()) {
-            requireEncryption(snapshot);
-        }
         RestoredKeys keys = keys(snapshot, location, founding);
         ChunkTotal lacking;
         if (location.isPresent()) {
@@ -278,7 +275,8 @@ public record Restore(
     }
 
     /** A hold promises the way back to a release that would find no encrypted chunk. */
-    private static void requireEncryption(SnapshotStore.Snapshot snapshot) throws IOException, LocalClusterException {
+    private static void requireNoHoldAgainstEncryption(SnapshotStore.Snapshot snapshot)
+            throws IOException, LocalClusterException {
         try (InputStream head = snapshot.openStream();
                 InputStream rows = snapshot.openStream()) {
             int level = new SnapshotReader(Replica.stateIn(head))
@@ -289,7 +287,8 @@ public record Restore(
                 throw LocalClusterException.refused(
                         "EINVAL",
                         "this cluster's upgrade is held at feature level " + level
-                                + ", which has no encryption. Restore it without recipients, and add them after \"metroon upgrade finalize\"");
+                                + ", which has no encryption. Restore it without recipients, and add them after \"metroon upgrade finalize\"."
+                                + " To upload nothing in plain, restore it to disks, and move it to the bucket last");
             }
         }
     }
@@ -308,6 +307,9 @@ public record Restore(
                         ? keys.withThoseNeeded(store, backup.identities(), Namespace.heldIn(Replica.stateIn(chunks)))
                         : keys.withThoseOf(store, backup.identities());
             }
+        }
+        if (location.isPresent() && !recipients.isEmpty() && keys.keys().isEmpty()) {
+            requireNoHoldAgainstEncryption(snapshot);
         }
         // Each machine restores by itself, and all must arrive at the same first key.
         String derived = PeerSecret.of(founding.secret().getBytes(StandardCharsets.UTF_8))
