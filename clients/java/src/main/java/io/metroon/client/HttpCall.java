@@ -71,7 +71,7 @@ record HttpCall(
     }
 
     /** The same request for a lease or lock that would expire behind the other requests of its user. */
-    HttpCall pressing() {
+    HttpCall withHighPriority() {
         return withHeader("Priority", "u=0");
     }
 

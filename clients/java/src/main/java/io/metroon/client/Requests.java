@@ -95,7 +95,7 @@ final class Requests {
 
     private CompletableFuture<HttpReply> send(HttpCall plain, List<KeyedOperation> operations, long deadlineNanos) {
         List<KeyedOperation> changes = KeyedOperation.changes(operations);
-        HttpCall call = onlyKeepLeases(operations) ? plain.pressing() : plain;
+        HttpCall call = onlyKeepLeases(operations) ? plain.withHighPriority() : plain;
         if (changes.isEmpty()) {
             return sender.send(call, deadlineNanos);
         }
@@ -187,7 +187,7 @@ final class Requests {
         }
         HttpCall call = new HttpCall(method, "/v1/locks" + path.encoded(), own, body, "");
         return once(
-                method.equals("POST") && !token.isEmpty() ? call.pressing() : call,
+                method.equals("POST") && !token.isEmpty() ? call.withHighPriority() : call,
                 sentWith,
                 keyed -> sender.send(keyed, deadlineNanos));
     }

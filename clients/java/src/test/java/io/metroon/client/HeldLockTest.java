@@ -48,7 +48,7 @@ class HeldLockTest {
     }
 
     @Test
-    void theRenewalOfALease_isPressing_alsoAtAClientForBackgroundWork() {
+    void theRenewalOfALease_hasHighPriority_alsoAtAClientForBackgroundWork() {
         try (LoopbackCluster cluster = LoopbackCluster.start(1);
                 MetroonClient client = MetroonClient.builder()
                         .endpoints(cluster.endpoints())

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A few requests at a time can still keep a node fully busy. So a client with a long queue, a <em>flood</em>, is <em>throttled</em>
  * while an <em>interactive</em> client, one without such a queue, is active: it has one request served at a time, with a pause after each.
  * Work that its client marks as <em>background</em>, such as an import, is throttled in the same way, also for the other requests of the
- * same client. So are the pages of a <em>search</em>, with shorter pauses, since somebody waits for them. <em>Pressing</em> requests, such as
+ * same client. So are the pages of a <em>search</em>, with shorter pauses, since somebody waits for them. <em>High-priority</em> requests, such as
  * the renewal of a lease, have a queue of their own, so that they don't wait behind a flood of the same user.
  */
 public final class FairQueue {
@@ -51,7 +51,7 @@ public final class FairQueue {
     private static final String BACKGROUND = "background/";
 
     private static final String SEARCH = BACKGROUND + "search/";
-    private static final String PRESSING = "pressing/";
+    private static final String HIGH_PRIORITY = "priority/";
     /** The pause after a request of a flood, as a multiple of the time that it took. */
     private static final int PAUSE_FACTOR = 3;
     /** The same for background work: with a twentieth of the time, it leaves the 99th percentile of others within twice the usual. */
@@ -100,7 +100,7 @@ public final class FairQueue {
 
         Client(String name) {
             this.name = name;
-            owner = name.startsWith(PRESSING) ? name.substring(PRESSING.length()) : name;
+            owner = name.startsWith(HIGH_PRIORITY) ? name.substring(HIGH_PRIORITY.length()) : name;
         }
 
         boolean isBackground() {
@@ -183,10 +183,10 @@ public final class FairQueue {
             }
         }
 
-        /** The same for a pressing request. */
-        public Future<Void> enqueuePressing(String name) {
+        /** The same for a high-priority request. */
+        public Future<Void> enqueueHighPriority(String name) {
             synchronized (FairQueue.this) {
-                return enter(PRESSING + name, arrive(name, floods(PRESSING + name) || floods(name)));
+                return enter(HIGH_PRIORITY + name, arrive(name, floods(HIGH_PRIORITY + name) || floods(name)));
             }
         }
 

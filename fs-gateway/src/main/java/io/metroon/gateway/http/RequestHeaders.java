@@ -38,7 +38,7 @@ public final class RequestHeaders {
     // Nine digits are eleven days. Use "stale" for older states.
     private static final Pattern BOUNDED = Pattern.compile("bounded=(\\d{1,9})");
     private static final Pattern BACKGROUND = Pattern.compile("(?:^|[, ])u=7(?:$|[,; ])");
-    private static final Pattern PRESSING = Pattern.compile("(?:^|[, ])u=0(?:$|[,; ])");
+    private static final Pattern HIGH_PRIORITY = Pattern.compile("(?:^|[, ])u=0(?:$|[,; ])");
     private static final Pattern WAIT = Pattern.compile("(?i)(?:^|[,;])\\s*wait\\s*=\\s*\"?([^\",;\\s]*)\"?");
     private static final Pattern LOCK_TOKEN = Pattern.compile("[\\x21-\\x3b\\x3d\\x3f-\\x7e]{1,255}");
     private static final Pattern SECONDS = Pattern.compile("\\d{1,4}");
@@ -114,9 +114,9 @@ public final class RequestHeaders {
     }
 
     /** Whether a request has {@code Priority: u=0}, the highest urgency. */
-    public static boolean isPressing(MultiMap headers) {
+    public static boolean isHighPriority(MultiMap headers) {
         String priority = headers.get(HeaderNames.PRIORITY);
-        return priority != null && PRESSING.matcher(priority).find();
+        return priority != null && HIGH_PRIORITY.matcher(priority).find();
     }
 
     private static Duration seconds(String text) {

@@ -66,9 +66,10 @@ enum BucketSetting {
                                         S3Call.notUpgraded("policies beyond reads of prefixes", Feature.POLICIES));
             }
             case LIFECYCLE -> {
+                // It throws for an invalid document.
                 List<LifecycleRule> unused = LifecycleRule.parse(body, call.knowsVersions());
                 // Nodes of level 13 would follow no rule of such a document.
-                if (LifecycleRule.hasTags(body) && !call.exchange().has(Feature.ARRIVAL_TIMES)) {
+                if (!call.exchange().has(Feature.ARRIVAL_TIMES) && LifecycleRule.hasTags(body)) {
                     throw S3Call.notUpgraded("rules with tags", Feature.ARRIVAL_TIMES);
                 }
                 yield LifecycleRule.stored(body, call.exchange().has(Feature.ARRIVAL_TIMES));

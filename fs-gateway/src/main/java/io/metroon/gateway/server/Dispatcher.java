@@ -244,7 +244,9 @@ public final class Dispatcher {
         } else if (resource.isSearch()) {
             return ticket.enqueueSearch(name);
         }
-        return RequestHeaders.isPressing(exchange.headers()) ? ticket.enqueuePressing(name) : ticket.enqueue(name);
+        return RequestHeaders.isHighPriority(exchange.headers())
+                ? ticket.enqueueHighPriority(name)
+                : ticket.enqueue(name);
     }
 
     private Future<Response> perform(Action action, Resource resource, Exchange exchange) {

@@ -194,7 +194,7 @@ final class ClientSharesTest {
     }
 
     @Test
-    void aPressingRequest_passesTheQueueOfItsClient(Vertx vertx) {
+    void aHighPriorityRequest_passesTheQueueOfItsClient(Vertx vertx) {
         try (RunningGateway metroon = gateway(vertx, 200, Duration.ofSeconds(20), new Shares(100, 1, 1, 1, 1))) {
             assertThat(ask(metroon, "/v1", OTHER).hear().status()).isEqualTo(200);
             CountDownLatch release = new CountDownLatch(1);

@@ -82,7 +82,7 @@ final class FairQueueTest {
     @Test
     void aClientThatOnlyRenews_limitsTheOthers() {
         assertThat(atOnce(() -> {
-                    queue.ticket(false).enqueuePressing("holder");
+                    queue.ticket(false).enqueueHighPriority("holder");
                     return send("greedy", SERVED_MAX + 1);
                 }))
                 .endsWith(true, false);
@@ -91,8 +91,9 @@ final class FairQueueTest {
     @Test
     void theRenewalsOfAClientAlone_haveNoLimit() {
         assertThat(atOnce(() -> IntStream.range(0, 200)
-                        .mapToObj(each ->
-                                queue.ticket(false).enqueuePressing("mounts").succeeded())
+                        .mapToObj(each -> queue.ticket(false)
+                                .enqueueHighPriority("mounts")
+                                .succeeded())
                         .toList()))
                 .containsOnly(true);
     }

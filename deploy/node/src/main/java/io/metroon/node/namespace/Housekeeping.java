@@ -135,7 +135,7 @@ public final class Housekeeping implements Runnable {
         restorePending = leads && namespace.isRestoring();
         boolean restores = restorePending && !needsRoom() && !restoring.isRefusedWithin(AFTER_REFUSAL);
         // A refused or lost proposal is repeated at the next call.
-        if (leads && service.mayRaiseLevel()) {
+        if (leads && mayRaiseLevel()) {
             raiseLevel();
         } else if (service.isInDoubt()) {
             // It changes nothing, but brings the next slot closer at which states are compared.
@@ -151,11 +151,15 @@ public final class Housekeeping implements Runnable {
         }
     }
 
+    private boolean mayRaiseLevel() {
+        return service.commonFeatureLevel() > namespace.featureLevel() && !namespace.isUpgradeHeld();
+    }
+
     /** A new leader may have a hold in its log that it has not applied yet, so it checks again after a linearizable read. */
     private void raiseLevel() {
         CompletableFuture<?> unused = replica.readIndex(TIMEOUT)
                 .thenComposeAsync(
-                        index -> service.mayRaiseLevel()
+                        index -> mayRaiseLevel()
                                 ? replica.propose(
                                         service.encode(new Command.RaiseLevel(service.commonFeatureLevel()), null),
                                         SpaceEffect.SHRINKS,

@@ -407,11 +407,8 @@ public final class ReplicatedNamespace implements NamespaceService, StateMachine
     public boolean awaitsFeatureLevel() {
         return isNew
                 && namespace.featureLevel() == FeatureLevel.FIRST
-                && System.nanoTime() - servedSinceNanos < (mayRaiseLevel() ? RAISE_WAIT : LEVEL_WAIT).toNanos();
-    }
-
-    boolean mayRaiseLevel() {
-        return commonFeatureLevel() > namespace.featureLevel() && !namespace.isUpgradeHeld();
+                && System.nanoTime() - servedSinceNanos
+                        < (commonFeatureLevel() > FeatureLevel.FIRST ? RAISE_WAIT : LEVEL_WAIT).toNanos();
     }
 
     // ---- clock and feature level of all members ----
