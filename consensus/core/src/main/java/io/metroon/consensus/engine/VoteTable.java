@@ -5,10 +5,9 @@ import io.metroon.consensus.SlotRange;
 import io.metroon.consensus.Vote;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,12 +16,12 @@ import org.jspecify.annotations.Nullable;
  * remain for slow peers up to a limit, after which the oldest are removed.
  */
 public final class VoteTable {
-    private final TreeMap<Long, Vote> votes = new TreeMap<>();
+    private final VotesBySlot votes = new VotesBySlot();
     private List<SlotRange> faults;
     private long floor;
     private long weight;
 
-    /** The vote in the highest slot. Most questions are about it or the slot after it, and the map has tens of thousands. */
+    /** The vote in the highest slot. Most questions are about it or the slot after it. */
     private @Nullable Vote last;
 
     /** Starts with the votes on disk; slots up to {@code floor} are not in memory. */
@@ -48,7 +47,7 @@ public final class VoteTable {
 
     /** Stores a vote in place of an earlier one. */
     public void put(Vote vote) {
-        Vote before = votes.put(vote.slot(), vote);
+        Vote before = votes.put(vote);
         weight += weightOf(vote) - weightOf(before);
         last = last == null || vote.slot() >= last.slot() ? vote : last;
     }
@@ -70,12 +69,12 @@ public final class VoteTable {
 
     /** Votes above a slot, in slot order. */
     public List<Vote> above(long slot) {
-        return new ArrayList<>(votes.tailMap(slot, false).values());
+        return votes.above(slot).collect(Collectors.toCollection(ArrayList::new));
     }
 
     /** Votes above a slot whose values were lost, at most {@code most}. */
     public List<Vote> damagedAbove(long slot, int most) {
-        return votes.tailMap(slot, false).values().stream()
+        return votes.above(slot)
                 .filter(vote -> vote.state() == Vote.State.ID_ONLY)
                 .limit(most)
                 .toList();
@@ -102,8 +101,8 @@ public final class VoteTable {
     /** Removes slots up to one that a snapshot contains. */
     public void dropThrough(long slot) {
         floor = Math.max(floor, slot);
-        while (!votes.isEmpty() && votes.firstKey() <= slot) {
-            dropFirst();
+        for (Vote first = votes.first(); first != null && first.slot() <= slot; first = votes.first()) {
+            drop(first);
         }
     }
 
@@ -113,16 +112,14 @@ public final class VoteTable {
      */
     public OptionalLong firstDamagedAbove(long slot) {
         LongStream missing = firstWithoutVote(new SlotRange(slot + 1, lastSlot(slot))).stream();
-        LongStream lost = votes.tailMap(slot, false).values().stream()
-                .filter(vote -> !vote.hasValue())
-                .mapToLong(Vote::slot);
+        LongStream lost = votes.above(slot).filter(vote -> !vote.hasValue()).mapToLong(Vote::slot);
         LongStream faulty = faultsAbove(slot).stream().flatMapToLong(range -> firstWithoutVote(range).stream());
         return LongStream.concat(missing, LongStream.concat(lost, faulty)).min();
     }
 
     private OptionalLong firstWithoutVote(SlotRange range) {
         long slot = range.from();
-        while (slot <= range.to() && votes.containsKey(slot)) {
+        while (slot <= range.to() && votes.get(slot) != null) {
             slot++;
         }
         return slot <= range.to() ? OptionalLong.of(slot) : OptionalLong.empty();
@@ -130,8 +127,7 @@ public final class VoteTable {
 
     /** The next vote above a slot. */
     public @Nullable Vote nextAbove(long slot) {
-        Map.Entry<Long, Vote> next = votes.higherEntry(slot);
-        return next == null ? null : next.getValue();
+        return votes.nextAbove(slot);
     }
 
     /** Removes votes and faults above a slot: the leader's log has other entries there. */
@@ -144,15 +140,15 @@ public final class VoteTable {
     }
 
     private void dropAbove(long slot) {
-        while (!votes.isEmpty() && votes.lastKey() > slot) {
-            weight -= weightOf(votes.pollLastEntry().getValue());
+        while (last != null && last.slot() > slot) {
+            drop(last);
         }
-        last = votes.isEmpty() ? null : votes.lastEntry().getValue();
     }
 
-    private void dropFirst() {
-        weight -= weightOf(votes.pollFirstEntry().getValue());
-        last = votes.isEmpty() ? null : last;
+    private void drop(Vote vote) {
+        votes.remove(vote);
+        weight -= weightOf(vote);
+        last = vote.slot() == lastSlot(vote.slot()) ? votes.last() : last;
     }
 
     /** Removes votes above the end of an epoch, and all faults. */
@@ -163,9 +159,13 @@ public final class VoteTable {
 
     /** Removes the oldest slots, none above {@code upTo}, until the rest has at most {@code bytesMax} bytes. */
     public void evict(long upTo, int bytesMax) {
-        while (weight > bytesMax && !votes.isEmpty() && votes.firstKey() <= upTo) {
-            floor = votes.firstKey();
-            dropFirst();
+        while (weight > bytesMax) {
+            Vote first = votes.first();
+            if (first == null || first.slot() > upTo) {
+                return;
+            }
+            floor = first.slot();
+            drop(first);
         }
     }
 

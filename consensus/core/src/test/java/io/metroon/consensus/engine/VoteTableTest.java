@@ -9,19 +9,19 @@ import io.metroon.consensus.Vote;
 import java.util.List;
 import java.util.Random;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class VoteTableTest {
-    private static final int SLOTS = 8;
-
-    @Test
-    void randomChanges_haveTheEffectOfASortedMap() {
+    @ParameterizedTest
+    @CsvSource({"8, 3", "200, 3", "200, 100"})
+    void randomChanges_haveTheEffectOfASortedMap(int slots, int putsForThreeRemovals) {
         Random random = new Random(1);
         VoteTable table = new VoteTable(List.of(), List.of(), 0);
         TreeMap<Long, Vote> model = new TreeMap<>();
         for (int step = 1; step <= 2_000; step++) {
-            long slot = 1L + random.nextInt(SLOTS);
-            switch (random.nextInt(6)) {
+            long slot = 1L + random.nextInt(slots);
+            switch (random.nextInt(3 + putsForThreeRemovals)) {
                 case 0 -> {
                     table.truncateAbove(slot);
                     model.tailMap(slot, false).clear();
@@ -41,7 +41,10 @@ class VoteTableTest {
                 }
             }
             assertThat(table.lastSlot(0)).isEqualTo(model.isEmpty() ? 0 : model.lastKey());
-            for (long asked = 0; asked <= SLOTS + 1; asked++) {
+            assertThat(table.above(slot))
+                    .isEqualTo(List.copyOf(model.tailMap(slot, false).values()));
+            assertThat(table.isHeavierThan(0)).isEqualTo(!model.isEmpty());
+            for (long asked = 0; asked <= slots + 1; asked++) {
                 assertThat(table.get(asked)).isSameAs(model.get(asked));
             }
         }
