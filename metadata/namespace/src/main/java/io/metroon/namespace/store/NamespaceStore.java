@@ -183,7 +183,9 @@ public final class NamespaceStore implements View, AutoCloseable {
     public byte @Nullable [] remove(Table table, byte[] key) {
         byte[] place = table.place(key);
         changed(table, key);
-        byte[] hidden = below.get(place);
+        // The command has mostly just read the row.
+        byte[] cached = cache.get(place);
+        byte[] hidden = cached != null && recent.get(place) == null ? live(cached) : below.get(place);
         byte[] before = write(place, hidden == null ? null : REMOVED);
         cache.put(place, REMOVED);
         return before == null ? hidden : live(before);

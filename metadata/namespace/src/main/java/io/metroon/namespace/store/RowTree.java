@@ -102,18 +102,22 @@ final class RowTree {
     /**
      * A number that is ordered like the keys, as an unsigned one: a lower key never has a higher number. Most keys are a table's code, a
      * small number of eight bytes, and a name. So it has the first byte, how many of the next eight are left without leading zeros, and
-     * 52 bits from there on. Missing bytes count as zeros.
+     * 52 bits from there on. In two busy tables a byte for the kind of row precedes the number, and takes eight of these bits. Missing
+     * bytes count as zeros.
      */
     private static long abbreviate(byte[] key) {
-        long number = word(key, 1);
-        int zeros = Long.numberOfLeadingZeros(number) / Byte.SIZE;
-        long first = key.length == 0 ? 0 : key[0];
-        return first << 56 | (long) (Long.BYTES - zeros) << 52 | word(key, 1 + zeros) >>> 12;
+        int head = key.length > 0 && (Table.USAGE.hasPlace(key) || Table.LEASE.hasPlace(key)) ? 2 : 1;
+        int zeros = Long.numberOfLeadingZeros(word(key, head)) / Byte.SIZE;
+        long rest = (long) (Long.BYTES - zeros) << 60 | word(key, head + zeros) >>> 4;
+        int headBits = Byte.SIZE * head;
+        return (word(key, 0) & ~(-1L >>> headBits)) | rest >>> headBits;
     }
 
     private static long word(byte[] key, int from) {
         if (key.length - from >= Long.BYTES) {
             return ByteWriter.int64At(key, from);
+        } else if (key.length >= Long.BYTES && from < key.length) {
+            return ByteWriter.int64At(key, key.length - Long.BYTES) << (Byte.SIZE * (from + Long.BYTES - key.length));
         }
         long word = 0;
         for (int i = from; i < key.length; i++) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most entries are single small rows. A few larger ones serve each read of an open file: the nodes of its pieces, and the first rows of the scans
  * for its name and its extent. So does the row of a user with many groups, for each of its requests.
+ * {@link WholeTables} answer first.
  */
 @SuppressWarnings("ReferenceEquality") // identity is meant
 final class RunCache {
@@ -50,7 +52,9 @@ final class RunCache {
     /** The runs as one layer. */
     Layers over(List<Run> newestFirst) {
         return new Layers(
-                newestFirst.isEmpty() ? List.of() : List.of(new CachedRuns(newestFirst, new Object(), true)),
+                newestFirst.isEmpty()
+                        ? List.of()
+                        : List.of(new CachedRuns(newestFirst, new Object(), new WholeTables(newestFirst), true)),
                 EmptyRanges.NONE);
     }
 
@@ -80,9 +84,11 @@ final class RunCache {
 
         private final List<Run> newestFirst;
         private final Object generation;
+        private final WholeTables wholeTables;
         private final boolean readsFiles;
 
-        CachedRuns(List<Run> newestFirst, Object generation, boolean readsFiles) {
+        CachedRuns(List<Run> newestFirst, Object generation, WholeTables wholeTables, boolean readsFiles) {
+            this.wholeTables = wholeTables;
             this.newestFirst = newestFirst;
             this.generation = generation;
             this.readsFiles = readsFiles;
@@ -94,6 +100,10 @@ final class RunCache {
 
         @Override
         public byte[] get(byte[] key) {
+            SortedRows table = wholeTables.of(key, readsFiles);
+            if (table != null) {
+                return Objects.requireNonNullElse(table.get(key), ABSENT);
+            }
             int slot = RowCache.slot(key, BITS);
             Cached cached = rows.get(slot);
             if (cached != null && cached.generation() == generation && Arrays.equals(cached.key(), key)) {
@@ -145,7 +155,10 @@ final class RunCache {
 
         @Override
         public Iterator<Row> scanTable(byte[] from) {
-            if (!Table.NAME.hasPlace(from) && !Table.EXTENT.hasPlace(from)) {
+            SortedRows table = wholeTables.of(from, readsFiles);
+            if (table != null) {
+                return table.scan(from);
+            } else if (!Table.NAME.hasPlace(from) && !Table.EXTENT.hasPlace(from)) {
                 return scanRuns(from);
             }
             Range range = rangeFrom(from);
@@ -193,7 +206,7 @@ final class RunCache {
 
         @Override
         public SortedRows onHeap() {
-            return new CachedRuns(newestFirst, generation, false);
+            return new CachedRuns(newestFirst, generation, wholeTables, false);
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.metroon.namespace.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.metroon.namespace.run.NotOnHeapException;
 import io.metroon.namespace.run.Row;
@@ -13,19 +14,22 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
+import java.util.function.LongFunction;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** What the cache and the runs remember never changes an answer. */
 class RunCacheTest {
 
-    private static final List<Table> TABLES = List.of(Table.DENTRY, Table.NAME, Table.EXTENT, Table.PIECE, Table.USER);
+    private static final List<Table> TABLES =
+            List.of(Table.DENTRY, Table.NAME, Table.LEASE, Table.EXTENT, Table.PIECE, Table.USER);
 
     /** A removed row, and one for each size that the cache tells apart. */
-    private static final int[] VALUE_BYTES = {0, 20, 20, 7_000, 13_000};
+    private static final int[] VALUE_BYTES = {0, 0, 20, 20, 20, 7_000, 7_000, 13_000, 140_000};
 
     private static final int READS = 1_000;
 
@@ -69,6 +73,27 @@ class RunCacheTest {
 
         assertThat(layers.get(Table.USER, name)).hasSize(5_000);
         assertThat(layers.onHeap().get(Table.USER, name)).hasSize(5_000);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"100, true", "3000, false"})
+    void newLeaseRows_areKnownToBeAbsent_unlessTheTableIsLarge(int rows, boolean isKnown) {
+        RowTree tree = new RowTree();
+        LongFunction<byte[]> key = number -> Table.LEASE.tagged('H', number).bytes();
+        LongStream.rangeClosed(0, rows).forEach(row -> tree.put(Table.LEASE.place(key.apply(2 * row)), new byte[1]));
+        Run.Part part = new Run.Part(
+                tree.version(), Table.LEASE.place(key.apply(0)), Table.LEASE.place(key.apply(2L * rows)), true);
+        Layers layers = new RunCache().over(List.of(new Run(List.of(part))));
+
+        assertThat(layers.get(Table.LEASE, key.apply(2L * rows))).hasSize(1);
+        assertThat(layers.get(Table.LEASE, key.apply(1))).isNull();
+
+        if (isKnown) {
+            assertThat(layers.onHeap().get(Table.LEASE, key.apply(3))).isNull();
+        } else {
+            assertThatThrownBy(() -> layers.onHeap().get(Table.LEASE, key.apply(3)))
+                    .isInstanceOf(NotOnHeapException.class);
+        }
     }
 
     private static RowKey.Encoded key(Random random, int numbers) {
