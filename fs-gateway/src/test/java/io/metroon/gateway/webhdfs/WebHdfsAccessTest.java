@@ -17,11 +17,14 @@ import java.util.Base64;
 import java.util.List;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** WebHDFS on a cluster with users, each of whom says to be root. */
 @ExtendWith(VertxExtension.class)
@@ -228,6 +231,22 @@ final class WebHdfsAccessTest {
         assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).contains("locked");
 
         assertThat(hdfs(ada, "GET", "/d/e/0", "GETFILESTATUS").status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"/d", "/d/e"})
+    void aLargeTreeWithVersions_losesNothing(String versioned) {
+        largeTree();
+        assertThat(metroon.sendJson(
+                                "PATCH", "/v1/versioning" + versioned, "{\"state\":\"enabled\"}", "Authorization", root)
+                        .status())
+                .isBetween(200, 204);
+
+        assertThat(hdfs(ada, "DELETE", "/d", "DELETE&recursive=true").text()).contains("keeps versions");
+
+        assertThat(Stream.of("/d/a/b", "/d/e/0"))
+                .map(path -> hdfs(ada, "GET", path, "GETFILESTATUS").status())
+                .containsOnly(200);
     }
 
     @Test

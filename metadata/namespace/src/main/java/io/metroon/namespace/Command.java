@@ -442,8 +442,8 @@ public sealed interface Command {
      * Commands that take effect together or not at all. Each sees the changes of those before it. If one is refused,
      * nothing changes and the reply is that refusal; otherwise it is {@link Reply.Results}.
      *
-     * @param commands 1 to {@code Limits.batchItemsMax()} commands: those that a {@link Batch} may hold, and
-     *     {@link PutChunks}
+     * @param commands 1 to {@code Limits.batchItemsMax()} commands: those that a {@link Batch} may hold,
+     *     {@link PutChunks}, and changes of the settings of versions
      */
     record Transaction(List<Command> commands) implements Command {
         /** Copies the list. */

@@ -90,6 +90,7 @@ final class CommandLevel implements Command.Handler<Integer> {
             // Other parts are refused at every level, and that refusal is stored under the idempotency key.
             if (part instanceof Operation
                     || part instanceof Command.PutChunks
+                    || part instanceof Command.OnVersions
                     || part instanceof Command.Batch
                     || part instanceof Command.Transaction) {
                 level = Math.max(level, part.dispatch(this));

@@ -141,7 +141,7 @@ public enum Feature {
     INODE_CONDITIONS(14),
     /** A guard can ask whether an entry exists. */
     ABSENCE_GUARDS(14),
-    /** A tree that is too large for one delete is refused for its locks first. */
+    /** A tree that is too large for one delete is refused for its locks and versions first. */
     LOCKED_LARGE_TREES(14),
     /** Large stored replies have a bound in bytes. Beyond it, keys lose their replies and stay. */
     BOUNDED_REPLIES(14),
@@ -149,6 +149,8 @@ public enum Feature {
     COMPLETE_REPLAYS(14),
     /** A schedule is stopped neither by a name that is taken, nor by a lack of room, nor by a user who holds its snapshots. */
     STEADY_SCHEDULES(14),
+    /** A schedule pauses while its directory is in the trash. */
+    PAUSED_SCHEDULES(14),
     /** A small rollback restores nothing in a directory that it replaces with a copy. */
     COPIES_IN_ROLLBACKS(14),
     /** Housekeeping frees chunks also while deleted trees and snapshots are left to free. */

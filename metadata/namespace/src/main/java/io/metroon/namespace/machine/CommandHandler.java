@@ -50,6 +50,7 @@ import io.metroon.namespace.usage.SumKeeper;
 import io.metroon.namespace.version.PathHistory;
 import io.metroon.namespace.version.VersionExpiry;
 import io.metroon.namespace.version.VersionHandler;
+import io.metroon.namespace.version.VersionKeeper;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -74,6 +75,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     private final LeaseHandler leases;
     private final SumKeeper sums;
     private final PathHistory history;
+    private final VersionKeeper keeper;
     private final DelegationHandler delegations;
 
     CommandHandler(
@@ -82,8 +84,10 @@ final class CommandHandler implements Command.Handler<Reply> {
             SumKeeper sums,
             IdempotencyTable keys,
             DelegationHandler delegations,
-            PathHistory history) {
+            PathHistory history,
+            VersionKeeper keeper) {
         this.history = history;
+        this.keeper = keeper;
         this.delegations = delegations;
         this.sums = sums;
         this.tree = tree;
@@ -213,7 +217,7 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     private DeleteHandler deletes() {
-        return new DeleteHandler(tree, lockRules, copyOnWrite, trash, this::freeNow);
+        return new DeleteHandler(tree, lockRules, copyOnWrite, keeper, trash, this::freeNow);
     }
 
     private void freeNow(long directory) {
@@ -420,7 +424,10 @@ final class CommandHandler implements Command.Handler<Reply> {
     }
 
     private static boolean standsAlone(Command command) {
-        return command instanceof Operation || command instanceof Command.PutChunks;
+        return command instanceof Operation
+                || command instanceof Command.PutChunks
+                || (command instanceof Command.OnVersions versions
+                        && versions.change() instanceof VersionChange.Configure);
     }
 
     private static void requireReplyFits(long replyBytes) {

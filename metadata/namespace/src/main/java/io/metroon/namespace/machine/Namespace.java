@@ -150,11 +150,12 @@ public final class Namespace implements AutoCloseable {
         changes = new ChangeFeed(tree);
         delegations = new DelegationHandler(tree, changes::nudge);
         PathHistory history = new PathHistory(tree, new VersionStore(tree, sums));
-        commands = new CommandHandler(tree, copyOnWrite, sums, keys, delegations, history);
+        VersionKeeper versions = new VersionKeeper(tree, sums, history);
+        commands = new CommandHandler(tree, copyOnWrite, sums, keys, delegations, history, versions);
         clock = new LogClock(nanoTime);
 
         tree.observe(
-                new VersionKeeper(tree, sums, history),
+                versions,
                 copyOnWrite,
                 new NewNames(rows, copyOnWrite),
                 new PathBoundsKeeper(tree),

@@ -18,6 +18,7 @@ import io.metroon.namespace.tree.Preconditions;
 import io.metroon.namespace.tree.SubtreeCheck;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.usage.Standings;
+import io.metroon.namespace.version.VersionKeeper;
 import io.metroon.namespace.version.Versions;
 import java.util.function.LongConsumer;
 
@@ -27,7 +28,12 @@ import java.util.function.LongConsumer;
  * @param freeNow frees a detached directory as far as one log entry may
  */
 public record DeleteHandler(
-        Tree tree, LockRules locks, CopyOnWrite snapshots, TrashHandler trash, LongConsumer freeNow) {
+        Tree tree,
+        LockRules locks,
+        CopyOnWrite snapshots,
+        VersionKeeper versions,
+        TrashHandler trash,
+        LongConsumer freeNow) {
 
     public Reply handle(Command.Delete delete) {
         return remove(delete, false);
@@ -65,13 +71,14 @@ public record DeleteHandler(
         return inode;
     }
 
-    /** After E2BIG callers delete the tree in parts, which a lock would stop only when some are gone. */
+    /** After E2BIG callers delete the tree in parts, which a lock or versions would stop only when some are gone. */
     private void requireDeletable(FilePath path, LookupResult place, Inode directory) {
         try {
             SubtreeCheck.requireDeletable(tree, path, directory);
         } catch (RefusedException refused) {
             if (refused.code() == ErrorCode.E2BIG && tree.has(Feature.LOCKED_LARGE_TREES)) {
                 locks.requireRemovable(place, directory);
+                versions.requireDeletable(path, directory.number());
             }
             throw refused;
         }

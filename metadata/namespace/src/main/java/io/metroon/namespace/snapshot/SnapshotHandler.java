@@ -242,7 +242,8 @@ public final class SnapshotHandler {
         }
         long directory = Schedules.directory(due);
         RowKey key = new RowKey.Encoded(Table.SNAPSHOT, due.key());
-        if (!VisibleTree.of(tree).hasPath(directory)) {
+        boolean hasPath = VisibleTree.of(tree).hasPath(directory);
+        if (!hasPath && (!tree.has(Feature.PAUSED_SCHEDULES) || tree.find(directory) == null)) {
             rows.remove(key);
             shares.release(Pool.SCHEDULES, key);
             return true;
@@ -250,6 +251,9 @@ public final class SnapshotHandler {
         SnapshotSchedule schedule = Schedules.decode(due);
 
         rows.put(Table.SNAPSHOT, due.key(), Schedules.encode(schedule.after(now), rows.revision()));
+        if (!hasPath) {
+            return true;
+        }
         boolean steady = tree.has(Feature.STEADY_SCHEDULES);
         Name name = steady ? freeName(directory, schedule, now) : schedule.nameAt(now);
         boolean careful = tree.has(Feature.WALL_CLOCK_SCHEDULES);

@@ -140,9 +140,26 @@ public final class VersionKeeper implements TreeObserver {
         }
     }
 
-    /** A top can be deleted once it has no file and no version of one; with locks, nothing but directories. No directory above it can. */
     private void endTop(@Nullable FilePath path, long directory) {
         if (!versions.tops().hasAnyIn(directory)) {
+            return;
+        }
+        if (tree.cause() == Tree.Cause.RESTORE) {
+            // Whoever restores expects entries to come back, not their protection to end.
+            throw RefusedException.at(
+                    ErrorCode.EBUSY,
+                    path,
+                    (path == null ? "" : path + ": ")
+                            + "this would remove or replace a directory that keeps versions: delete or move it first");
+        }
+        requireDeletable(path, directory);
+        history.flush();
+        store.configure(directory, VersionSettings.OFF);
+    }
+
+    /** A top can be deleted once it has no file and no version of one; with locks, nothing but directories. No directory above it can. */
+    public void requireDeletable(@Nullable FilePath path, long directory) {
+        if (store.isUnused() || !versions.tops().hasAnyIn(directory)) {
             return;
         }
         Usage below = sums.below(directory);
@@ -157,8 +174,6 @@ public final class VersionKeeper implements TreeObserver {
                             + "this would delete a directory that keeps versions: turn them off, or delete its files"
                             + " and remove their versions with \"metroon versions purge\". With locks, those of symlinks and special files count too");
         }
-        history.flush();
-        store.configure(directory, VersionSettings.OFF);
     }
 
     /** Old versions of special files count as symlinks. Directories are exempt even if locked: S3 can't remove their versions, and must delete buckets. */

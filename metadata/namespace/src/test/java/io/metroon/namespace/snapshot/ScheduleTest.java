@@ -86,10 +86,24 @@ class ScheduleTest {
     void aSchedule_endsWithItsDirectory() {
         tester.must(directory("/a"), directory("/a/d"), content("/a/d/f", "1"), schedule("/a/d", HOUR, 1));
         tester.must(deleteAll("/a"));
-        tester.must(new Command.Reclaim(1));
+        tester.must(new Command.Reclaim(1), Tester.emptyTrash());
+        tester.reclaim();
+        tester.stampMillis += HOUR;
         tester.reclaim();
         tester.stampMillis += HOUR;
         assertThat(tester.hasReclaimable()).isFalse();
+    }
+
+    @Test
+    void aSchedule_pausesWhileItsDirectoryIsInTheTrash() {
+        tester.must(directory("/a"), directory("/a/d"), content("/a/d/f", "1"), schedule("/a/d", HOUR, 9));
+        tester.must(deleteAll("/a"));
+        tester.reclaim();
+        tester.must(Tester.undelete("/a", "/a"));
+
+        tester.pass(HOUR);
+
+        assertThat(tester.names("/a/d/.snapshot")).containsExactly("h-20231114-231320");
     }
 
     @Test

@@ -500,6 +500,20 @@ class VersionsTest {
         assertThat(tester.bytesIn(Table.VERSION)).isZero();
     }
 
+    @Test
+    void aRestore_endsNoVersions_ofAnEmptyDirectoryInItsWay() {
+        tester.must(directory("/p"), directory("/p/b"), content("/p/b/f", "1"), Tester.take("/p", "s"));
+        tester.must(deleteAll("/p/b"), directory("/p/b"), History.on("/p/b"));
+        Command restore = RestoreTest.restore("/p/.snapshot/s/b", null);
+
+        for (Command command : List.of(restore, RollbackTest.back("/p", "s", "kept"))) {
+            assertThat(tester.refused(command).code()).as("%s", command).isEqualTo(ErrorCode.EBUSY);
+        }
+
+        tester.must(delete("/p/b"), restore);
+        assertThat(tester.read("/p/b/f")).isEqualTo("1");
+    }
+
     /** One step moves five entries where versions are kept. */
     private static Tester withATreeInTheTrash(int files) {
         Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
