@@ -2,7 +2,6 @@ package io.metroon.gateway.s3;
 
 import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
-import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectAcl;
 import io.metroon.namespace.model.object.ObjectChange;
@@ -163,14 +162,16 @@ final class Acls {
     }
 
     static Future<Response> putOnBucket(S3Call call) {
-        return wanted(call, call::bucket).compose(acl -> setOnBucket(call, acl)).map(Response.empty(Response.OK));
+        return wanted(call, call::bucket)
+                .compose(acl -> call.change(ofBucket(call, acl)))
+                .map(Response.empty(Response.OK));
     }
 
-    static Future<Reply> setOnBucket(S3Call call, ObjectAcl acl) {
-        return call.change(new ObjectChange.Configure(
+    static ObjectChange ofBucket(S3Call call, ObjectAcl acl) {
+        return new ObjectChange.Configure(
                 call.request().bucketPath(),
                 ObjectSetting.Kind.ACL,
-                acl == ObjectAcl.PUBLIC_READ ? ObjectSetting.Value.of(new byte[0]) : null));
+                acl == ObjectAcl.PUBLIC_READ ? ObjectSetting.Value.of(new byte[0]) : null);
     }
 
     static boolean isPublic(Stat entry) {

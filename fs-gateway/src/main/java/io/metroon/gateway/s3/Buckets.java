@@ -81,35 +81,45 @@ final class Buckets {
         }
         ObjectAcl acl = Acls.inHeader(call);
         boolean locked = Versioning.asksForLocks(call);
+        return call.document()
+                .compose(body -> {
+                    requireNoContent(body);
+                    return locked ? Versioning.locksOfNewBucket(call) : Future.succeededFuture(List.<Command>of());
+                })
+                .compose(locks -> make(call, acl, locks))
+                .compose(reply -> reply instanceof Reply.Results
+                                || (reply instanceof Reply.Stated made && made.created())
+                        ? Future.succeededFuture()
+                        : requireOwn(call, reply)
+                                .map(bucket -> requireAcl(bucket, acl))
+                                .compose(bucket -> locked ? Versioning.requireLocks(call) : Future.succeededFuture()))
+                .map(Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name));
+    }
+
+    /** With its settings in one log entry: a client that finds the bucket after a failure takes it for one that has them. */
+    private static Future<Reply> make(S3Call call, ObjectAcl acl, List<Command> locks) {
+        List<Command> commands = new ArrayList<>(locks);
+        if (acl == ObjectAcl.PUBLIC_READ) {
+            commands.add(new Command.OnObjects(Acls.ofBucket(call, acl)));
+        }
+        boolean hasSettings = !commands.isEmpty();
         boolean closed = acl == ObjectAcl.PRIVATE || call.request().config().privateBuckets();
-        Command create = new Command.Create(
+        commands.addFirst(new Command.Create(
                 call.request().bucketPath(),
                 EntryType.DIRECTORY,
                 null,
                 true,
                 new Attributes(closed ? 0700 : null, null, null, null, null, null, Map.of(), null),
-                Command.IfExists.KEEP,
-                Condition.NONE);
-        return call.document()
-                .compose(body -> {
-                    requireNoContent(body);
-                    return call.exchange().execute(create, Buffer.buffer());
-                })
-                .compose(answer -> {
-                    boolean created = answer.reply() instanceof Reply.Stated made && made.created();
-                    Future<?> withAcl = !created
-                            ? requireOwn(call, answer.reply()).map(bucket -> requireAcl(bucket, acl))
-                            : acl == ObjectAcl.PUBLIC_READ ? Acls.setOnBucket(call, acl) : Future.succeededFuture();
-                    return withAcl.compose(done -> locked
-                            ? Versioning.requireLocks(call, created).recover(failure -> undo(call, created, failure))
-                            : Future.succeededFuture());
-                })
-                .map(Response.empty(Response.OK).with(HttpHeaders.LOCATION, "/" + name));
-    }
-
-    /** A client that found the bucket at its next start would take it for a locked one. */
-    private static Future<Response> undo(S3Call call, boolean created, Throwable failure) {
-        return created ? delete(call).transform(any -> Future.failedFuture(failure)) : Future.failedFuture(failure);
+                hasSettings ? Command.IfExists.REFUSE : Command.IfExists.KEEP,
+                Condition.NONE));
+        return call.exchange()
+                .execute(hasSettings ? new Command.Transaction(commands) : commands.getFirst(), Buffer.buffer())
+                .compose(answer ->
+                        hasSettings && answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST
+                                ? call.bucket()
+                                        .<Reply>map(bucket -> new Reply.Stated(bucket, false))
+                                        .otherwise(refusal)
+                                : Future.succeededFuture(answer.reply()));
     }
 
     /** A put at {@code BUCKET.NAME/KEY} with an unknown name reads as the creation of the bucket KEY. It must not be acknowledged. */

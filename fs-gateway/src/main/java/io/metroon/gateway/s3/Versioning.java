@@ -1,16 +1,20 @@
 package io.metroon.gateway.s3;
 
+import io.metroon.gateway.http.ProblemException;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
+import io.metroon.namespace.Feature;
 import io.metroon.namespace.Guard;
 import io.metroon.namespace.Query;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.object.ObjectQuery;
 import io.metroon.namespace.model.version.VersionChange;
+import io.metroon.namespace.model.version.VersionQuery;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.vertx.core.Future;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
@@ -80,16 +84,24 @@ final class Versioning {
     /** A bucket can't change what a directory above it has set, but may ask for what is {@code inForce}. */
     private static Future<Response> configure(
             S3Call call, Reply.VersionStatus status, boolean inForce, VersionChange.Configure change) {
-        if (status.directory() == null || status.directory().equals(change.path())) {
+        if (!isInherited(status, change.path())) {
             return call.exchange()
                     .executeNext(new Command.OnVersions(change), Guard.NONE)
                     .map(answer -> call.accepted(answer.reply(), false))
                     .map(Response.empty(Response.OK));
         } else if (!inForce) {
-            throw S3Error.INVALID_BUCKET_STATE.because("the bucket has the settings of " + status.directory()
-                    + ": change those with \"metroon versions\"");
+            throw inherited(status);
         }
         return Future.succeededFuture(Response.empty(Response.OK));
+    }
+
+    private static boolean isInherited(Reply.VersionStatus status, FilePath bucket) {
+        return status.directory() != null && !status.directory().equals(bucket);
+    }
+
+    private static ProblemException inherited(Reply.VersionStatus status) {
+        return S3Error.INVALID_BUCKET_STATE.because(
+                "the bucket has the settings of " + status.directory() + ": change those with \"metroon versions\"");
     }
 
     /** Whether the creation of a bucket asks for locks. */
@@ -101,21 +113,33 @@ final class Versioning {
         return value.equals("true");
     }
 
-    /** Gives a bucket that was just created locks. One that existed must have them: they can't be turned off again. */
-    static Future<Response> requireLocks(S3Call call, boolean created) {
+    /** What gives a bucket locks as it is created: nothing, if a directory above has them. */
+    static Future<List<Command>> locksOfNewBucket(S3Call call) {
+        if (!call.knowsVersions()) {
+            throw S3Call.notUpgraded("locks", Feature.VERSIONS);
+        }
+        FilePath bucket = call.request().bucketPath();
+        return call.exchange()
+                .query(new Query.OnVersions(new VersionQuery.Status(bucket)))
+                .map(answer -> {
+                    if (!(answer.reply() instanceof Reply.VersionStatus status) || !isInherited(status, bucket)) {
+                        return List.of(new Command.OnVersions(new VersionChange.Configure(
+                                bucket, VersionSettings.State.ENABLED, null, null, null, 0L)));
+                    } else if (!status.settings().lockable()) {
+                        throw inherited(status);
+                    }
+                    return List.of();
+                });
+    }
+
+    /** A bucket that exists gets no locks by a creation: they can't be turned off again. */
+    static Future<Void> requireLocks(S3Call call) {
         return status(call).compose(status -> {
-            if (status.settings().lockable()) {
-                return Future.succeededFuture(Response.empty(Response.OK));
-            } else if (!created) {
+            if (!status.settings().lockable()) {
                 throw S3Error.INVALID_BUCKET_STATE.because(
                         "the bucket exists without locks: enable versioning, then object lock");
             }
-            return configure(
-                    call,
-                    status,
-                    false,
-                    new VersionChange.Configure(
-                            call.request().bucketPath(), VersionSettings.State.ENABLED, null, null, null, 0L));
+            return Future.succeededFuture();
         });
     }
 

@@ -582,6 +582,37 @@ class S3VersionsTest {
     }
 
     @Test
+    void aNewBucket_getsItsLocksAndItsAcl_inTheEntryThatCreatesIt() {
+        gateway.service.raiseLevel();
+        String[] settings = {Versioning.LOCK_HEADER, "true", "x-amz-acl", "public-read"};
+        int commands = gateway.service.commandsSeen();
+
+        ada.ask("PUT /new", settings).ok();
+
+        assertThat(gateway.service.commandsSeen()).isEqualTo(commands + 1);
+        ada.ask("GET /new?object-lock").ok();
+        unsigned("GET /new").ok();
+        ada.ask("PUT /new", settings).ok();
+        assertThat(bob.ask("PUT /new", settings).outcome()).isEqualTo("409 BucketAlreadyExists");
+        assertThat(ada.ask("PUT /web", Versioning.LOCK_HEADER, "true").outcome())
+                .isEqualTo("409 InvalidBucketState");
+        assertThat(ada.ask("GET /web?versioning").ok().all("Status")).isEmpty();
+    }
+
+    @Test
+    void aNewBucketBelowADirectoryWithLocks_hasThose() {
+        gateway.service.raiseLevel();
+        run(new Command.As(
+                new Caller(Caller.ROOT, List.of()),
+                new Command.OnVersions(new VersionChange.Configure(
+                        FilePath.ROOT, VersionSettings.State.ENABLED, null, null, null, 0L))));
+
+        ada.ask("PUT /new", Versioning.LOCK_HEADER, "true").ok();
+
+        ada.ask("GET /new?object-lock").ok();
+    }
+
+    @Test
     void aBucketBelowAVersionedDirectory_hasItsSettings() {
         gateway.service.raiseLevel();
         run(new Command.As(
