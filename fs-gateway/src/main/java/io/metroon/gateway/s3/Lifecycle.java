@@ -3,6 +3,7 @@ package io.metroon.gateway.s3;
 import io.metroon.gateway.auth.AuditLog;
 import io.metroon.gateway.http.AsyncLoop;
 import io.metroon.gateway.http.HttpErrors;
+import io.metroon.gateway.http.ProblemException;
 import io.metroon.namespace.AccountQuery;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.NamespaceService;
@@ -27,10 +28,12 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -65,6 +68,11 @@ public final class Lifecycle {
     private final Clock clock;
     private Map<RuleId, Position> unfinished = Map.of();
     private long readNanos;
+
+    /** The buckets whose rules were refused in the last round, and those of this one. */
+    private Set<FilePath> refusedBefore = Set.of();
+
+    private Set<FilePath> refused = new HashSet<>();
     private volatile boolean stopped;
     private volatile long timer = -1;
 
@@ -108,6 +116,8 @@ public final class Lifecycle {
 
     Future<Void> round() {
         readNanos = 0;
+        refusedBefore = refused;
+        refused = new HashSet<>();
         Map<RuleId, Position> next = new HashMap<>();
         AtomicReference<String> after = new AtomicReference<>("");
         return AsyncLoop.whileTrue(() -> read(
@@ -153,15 +163,31 @@ public final class Lifecycle {
                                     ((Reply.Stated) answer.reply()).stat().xattrs())
                             .orElseThrow();
                     return read(rules.user(), new Query.Account(new AccountQuery.Self()))
+                            .onFailure(failure -> warnIfRefused(bucket, rules, failure))
                             .compose(self -> {
                                 Instant now = Instant.ofEpochMilli(Math.min(
                                         clock.millis(),
                                         ((Reply.Accounts) self.reply()).clockMillis() + rules.wallLeadMillis()));
                                 return each(
                                         LifecycleRule.of(rules.value()),
-                                        rule -> apply(new RuleId(bucket, rules.revision(), rule), rules, now, next));
+                                        rule -> apply(new RuleId(bucket, rules.revision(), rule), rules, now, next)
+                                                .onFailure(failure -> warnIfRefused(bucket, rules, failure)));
                             });
                 });
+    }
+
+    /** Once: no client sees the refusal, and it lasts until somebody acts. */
+    private void warnIfRefused(FilePath bucket, ObjectSetting rules, Throwable failure) {
+        if (failure instanceof ProblemException refusal
+                && Set.of("EAUTH", "EACCES").contains(refusal.problem().code())
+                && refused.add(bucket)
+                && !refusedBefore.contains(bucket)) {
+            LOG.warn(
+                    "lifecycle rules of {} expire nothing, since they have the rights of {}: {}. Set them again as another user",
+                    bucket,
+                    rules.user(),
+                    refusal.problem().detail());
+        }
     }
 
     private Future<Void> apply(RuleId id, ObjectSetting rules, Instant now, Map<RuleId, Position> next) {

@@ -2,6 +2,9 @@ package io.metroon.gateway.s3;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import com.fasterxml.jackson.databind.JsonNode;
 import io.metroon.gateway.Answer;
 import io.metroon.gateway.DirectoryContentStore;
@@ -43,6 +46,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What strangers, other users, forms and lifecycle rules can do in a bucket of ada. */
 @ExtendWith(VertxExtension.class)
@@ -355,6 +359,29 @@ class S3RightsTest {
         int commands = gateway.service.commandsSeen();
         lifecycle.round().await();
         assertThat(gateway.service.commandsSeen()).isEqualTo(commands);
+    }
+
+    @Test
+    void theRulesOfARemovedUser_areWarnedOfOnce(Vertx vertx) {
+        ada.send("PUT /web?lifecycle", RULE).ok();
+        asRoot("DELETE /v1/users/ada", "");
+        Lifecycle lifecycle = new Lifecycle(vertx, gateway.service, FilePath.ROOT, Clock.systemUTC());
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        Logger log = (Logger) LoggerFactory.getLogger(Lifecycle.class);
+        log.addAppender(lines);
+        try {
+            lifecycle.round().await();
+            lifecycle.round().await();
+        } finally {
+            log.detachAppender(lines);
+        }
+
+        assertThat(lines.list)
+                .map(ILoggingEvent::getFormattedMessage)
+                .singleElement()
+                .asString()
+                .contains("/web", "ada");
     }
 
     @Test
