@@ -23,6 +23,15 @@ record ObjectPart(byte[] bytes, long objectBytes, long position, String tag) {
     // RFC 9110, 14.4.
     private static final Pattern CONTENT_RANGE = Pattern.compile("bytes ([0-9]{1,15})-[0-9]{1,15}/([0-9]{1,15})");
 
+    /** The cause of a failure after the head of a response. */
+    static final class CutOff extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        CutOff(IOException cause) {
+            super(cause);
+        }
+    }
+
     /** Reads at most {@code bytesMax} bytes of a response. */
     static ObjectPart read(GetObjectResponse head, AbortableInputStream body, int bytesMax) {
         try {
@@ -36,7 +45,7 @@ record ObjectPart(byte[] bytes, long objectBytes, long position, String tag) {
             return of(head, bytes);
         } catch (IOException e) {
             body.abort();
-            throw RetryableException.create("the response was cut off: " + e.getMessage(), e);
+            throw RetryableException.create("the response was cut off: " + e.getMessage(), new CutOff(e));
         }
     }
 

@@ -65,6 +65,12 @@ final class S3Errors {
                 && !isRateLimit(failure);
     }
 
+    /** Whether the store began to send an object, and stopped. */
+    static boolean isCutOff(ContentStoreException failure) {
+        return Stream.iterate(failure.getCause(), Objects::nonNull, Throwable::getCause)
+                .anyMatch(ObjectPart.CutOff.class::isInstance);
+    }
+
     /** Whether the condition of a write was false, or another write came in between. */
     static boolean isConflict(ContentStoreException failure) {
         return failure.kind() == Kind.MISSING || hasStatus(failure, 412) || hasStatus(failure, 409);

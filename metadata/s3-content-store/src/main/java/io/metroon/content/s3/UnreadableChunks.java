@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The chunks whose objects the store refuses to read while it delivers others. They are not lost, and must stop no work on the rest.
+ * The chunks whose objects the store refuses to read, or cuts off, while it delivers others. They are not lost, and must stop no work on the rest.
  * Thread-safe; blocks.
  */
 final class UnreadableChunks {
@@ -28,7 +28,7 @@ final class UnreadableChunks {
 
     /** Returns whether the failure of a read concerns only this chunk, which the alarm then counts. */
     boolean note(Chunk chunk, ContentStoreException failure) {
-        if (!S3Errors.isRefusal(failure) || !ownership.isDelivered()) {
+        if (!(S3Errors.isRefusal(failure) || S3Errors.isCutOff(failure)) || !ownership.isDelivered()) {
             return false;
         }
         synchronized (this) {

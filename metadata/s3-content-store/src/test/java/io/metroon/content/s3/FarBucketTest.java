@@ -422,6 +422,21 @@ class FarBucketTest {
     }
 
     @Test
+    void anObjectThatIsAlwaysCutOff_isNamedAndStopsNoScrub() throws IOException {
+        Chunk cut = stored(1 << 20);
+        holdings.hold(cut);
+        link.cuts.set(Integer.MAX_VALUE);
+
+        assertThat(store.scrub(cut.hash()[0] & 0xFF, holdings, bytes -> {}))
+                .isEqualTo(new ContentStore.Scrub(0, 0, 0, 1));
+        assertThat(store.alarms()).singleElement().asString().contains("1 chunks can't be read", cut.name());
+
+        link.cuts.set(0);
+        store.check();
+        assertThat(store.alarms()).isEmpty();
+    }
+
+    @Test
     void aStore_isNotIdle_whileATransferRuns() throws IOException {
         Chunk chunk = stored(10);
         CompletableFuture<Boolean> idleMeanwhile = new CompletableFuture<>();
