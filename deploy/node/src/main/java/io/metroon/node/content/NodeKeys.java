@@ -164,8 +164,8 @@ final class NodeKeys implements KeySource {
 
     private void set(Keyring keys) throws ContentStoreException {
         if (!log.has(Feature.ENCRYPTION)) {
-            throw unavailable(
-                    "it needs feature level " + Feature.ENCRYPTION.level() + "; finish the upgrade of all nodes");
+            throw unavailable("it needs feature level " + Feature.ENCRYPTION.level()
+                    + "; upgrade all nodes, and end a hold with \"metroon upgrade finalize\"");
         }
         log.apply(new ContentChange.SetKeys(replica.cluster(), keys));
     }
