@@ -529,6 +529,18 @@ class GatewayCommandsTest {
         assertThat(metroon.runWith(wrong, "status")).isEqualTo(ExitCode.REFUSED);
     }
 
+    @Test
+    void aChangeOfAUserThatIsRefused_setsNoPasswordThatNobodyKnows() {
+        gateway.service.raiseLevel();
+        metroon.input("long enough".getBytes(StandardCharsets.UTF_8));
+        done("user", "add", "root", "--password-stdin", "--timeout", "60");
+
+        assertThat(asRoot("user", "change", "root", "--new-password", "--acts-for", "no/name", "--timeout", "60"))
+                .isEqualTo(ExitCode.REFUSED);
+
+        assertThat(asRoot("user", "list")).as(metroon.err()).isZero();
+    }
+
     private int asRoot(String... args) {
         return metroon.runWith(
                 Map.of("METROON_ENDPOINTS", "127.0.0.1:" + gateway.port, "METROON_USER", "root:long enough"), args);

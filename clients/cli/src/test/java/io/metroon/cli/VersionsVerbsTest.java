@@ -71,6 +71,32 @@ class VersionsVerbsTest {
     }
 
     @Test
+    void anotherTimeForLocks_keepsTheirMode() {
+        MetroonPath directory = MetroonPath.of("/d");
+        assertThat(run("versions on /d --lock 30d --governance")).isZero();
+
+        assertThat(run("versions on /d --lock 90d")).isZero();
+        assertThat(fs.versions().status(directory).lockMode()).contains(Versions.LockMode.GOVERNANCE);
+
+        assertThat(run("versions on /d --lock 90d --compliance")).isZero();
+        assertThat(fs.versions().status(directory).lockMode()).contains(Versions.LockMode.COMPLIANCE);
+    }
+
+    @Test
+    void aScheduleThatIsSetAgain_keepsItsLock() {
+        MetroonPath directory = MetroonPath.of("/d");
+        assertThat(run("snapshot schedule /d daily --every 1d --keep 7 --lock 14d"))
+                .isZero();
+
+        assertThat(run("snapshot schedule /d daily --every 1d --keep 14")).isZero();
+        assertThat(fs.snapshots().schedules(directory).getFirst().lock()).hasDays(14);
+
+        assertThat(run("snapshot schedule /d daily --every 1d --keep 14 --lock 0s"))
+                .isZero();
+        assertThat(fs.snapshots().schedules(directory).getFirst().lock()).isZero();
+    }
+
+    @Test
     void aPurgeOfAll_doesNotDependOnTheClockOfTheClient() {
         fs.putContent("/d/f", "secret");
         fs.delete("/d/f");

@@ -68,11 +68,17 @@ public final class Versions {
             return new Settings(members.deepCopy().put("keepCount", count));
         }
 
-        /** Locks each new version for so long, or with zero none. From then on the versions can't be turned off or suspended. */
+        /**
+         * Locks each new version for so long, or with zero none. From then on the versions can't be turned off or suspended. The mode stays, and
+         * is {@link LockMode#COMPLIANCE} at first.
+         */
+        public Settings lock(Duration time) {
+            return new Settings(members.deepCopy().put("lockSeconds", time.toSeconds()));
+        }
+
+        /** As {@link #lock(Duration)}, in another mode. */
         public Settings lock(Duration time, LockMode mode) {
-            return new Settings(members.deepCopy()
-                    .put("lockSeconds", time.toSeconds())
-                    .put("lockMode", mode.name().toLowerCase(Locale.ROOT)));
+            return new Settings(lock(time).members.put("lockMode", mode.name().toLowerCase(Locale.ROOT)));
         }
     }
 

@@ -157,13 +157,14 @@ public final class UserVerb {
             String made = renew && given.isEmpty() ? random() : null;
             try (MetroonClient client = cluster.connect()) {
                 Accounts accounts = client.blocking().accounts();
-                if (groups != null || !without) {
-                    accounts.changeUser(name, groups, given.orElse(made));
-                }
                 if (actsFor != null) {
                     accounts.setActsFor(
                             name,
                             actsFor.stream().filter(rule -> !rule.isEmpty()).toList());
+                }
+                // After what can be refused, since a new password is shown only at the end.
+                if (groups != null || !without) {
+                    accounts.changeUser(name, groups, given.orElse(made));
                 }
                 if (without) {
                     accounts.removePassword(name);

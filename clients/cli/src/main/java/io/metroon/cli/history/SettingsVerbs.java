@@ -9,6 +9,7 @@ import io.metroon.client.MetroonPath;
 import io.metroon.client.Octets;
 import io.metroon.client.UnavailableException;
 import io.metroon.client.Versions;
+import java.time.Duration;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -114,16 +115,29 @@ final class SettingsVerbs {
         @Option(names = "--governance", description = "Let the directory's owner and superusers bypass these locks.")
         private boolean governance;
 
+        @Option(
+                names = "--compliance",
+                description = "Let nobody bypass them. Without either, the mode stays; at first it is this.")
+        private boolean compliance;
+
         @Override
         int run(Versions versions) {
-            if (governance && lock == null) {
-                throw new ParameterException(spec.commandLine(), "--governance needs --lock");
+            if (governance && compliance) {
+                throw new ParameterException(spec.commandLine(), "--governance and --compliance exclude each other");
+            } else if ((governance || compliance) && lock == null) {
+                throw new ParameterException(
+                        spec.commandLine(), (governance ? "--governance" : "--compliance") + " needs --lock");
             }
             Versions.Settings settings = Versions.Settings.of(Versions.State.ENABLED);
             settings = keep == null ? settings : settings.keep(Durations.parse(spec, "--for", keep));
             settings = count == null ? settings : settings.keep(count);
-            Versions.LockMode mode = governance ? Versions.LockMode.GOVERNANCE : Versions.LockMode.COMPLIANCE;
-            return set(versions, lock == null ? settings : settings.lock(Durations.parse(spec, "--lock", lock), mode));
+            return set(versions, lock == null ? settings : locking(settings, Durations.parse(spec, "--lock", lock)));
+        }
+
+        private Versions.Settings locking(Versions.Settings settings, Duration time) {
+            return governance || compliance
+                    ? settings.lock(time, governance ? Versions.LockMode.GOVERNANCE : Versions.LockMode.COMPLIANCE)
+                    : settings.lock(time);
         }
     }
 

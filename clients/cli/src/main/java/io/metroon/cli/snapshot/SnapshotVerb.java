@@ -73,8 +73,8 @@ public final class SnapshotVerb implements Runnable {
                 .orElse("-");
     }
 
-    private static String locking(@Nullable Duration lock) {
-        return lock == null || lock.isZero() ? "" : ", locks each for " + Durations.format(lock);
+    private static String locking(Duration lock) {
+        return lock.isZero() ? "" : ", locks each for " + Durations.format(lock);
     }
 
     /** A subcommand for one directory. */
@@ -251,7 +251,10 @@ public final class SnapshotVerb implements Runnable {
                     description = "How many to keep, up to 1000.")
             private int keep;
 
-            @Option(names = "--lock", paramLabel = "TIME", description = "Lock each for this time, such as 14d.")
+            @Option(
+                    names = "--lock",
+                    paramLabel = "TIME",
+                    description = "Lock each for this time, such as 14d; 0s for none. By default as before.")
             private @Nullable String lock;
         }
 
@@ -268,20 +271,29 @@ public final class SnapshotVerb implements Runnable {
                 return;
             }
             Duration every = Durations.parse(spec, "--every", times.every);
-            Duration lock = times.lock == null ? null : Durations.parse(spec, "--lock", times.lock);
-            boolean set = ask(snapshots -> {
-                if (lock == null) {
+            Duration given = times.lock == null ? null : Durations.parse(spec, "--lock", times.lock);
+            Duration lock = ask(snapshots -> {
+                Duration time = given == null ? presentLock(snapshots) : given;
+                if (time.isZero()) {
                     snapshots.schedule(directory, name, every, times.keep);
                 } else {
-                    snapshots.schedule(directory, name, every, times.keep, lock);
+                    snapshots.schedule(directory, name, every, times.keep, time);
                 }
-                return true;
+                return time;
             });
-            print.json(json -> json.put("schedule", name.toString()).put("set", set));
+            print.json(json -> json.put("schedule", name.toString()).put("set", true));
             print.line(
                     "Scheduled ",
                     name,
                     ": one every " + Durations.format(every) + ", keeps " + times.keep + locking(lock));
+        }
+
+        private Duration presentLock(Snapshots snapshots) {
+            return snapshots.schedules(directory).stream()
+                    .filter(schedule -> schedule.name().equals(name))
+                    .map(Snapshots.Schedule::lock)
+                    .findAny()
+                    .orElse(Duration.ZERO);
         }
     }
 
