@@ -71,6 +71,9 @@ final class ModelKernel implements KernelCache, Host {
 
     volatile int pageBytes = 4_096;
 
+    /** For each dropped name, whether a real kernel would still hold its node. */
+    final Map<String, Boolean> onlyExpired = new ConcurrentHashMap<>();
+
     /** The paths that the mount has had the kernel walk. */
     final Set<List<Octets>> walks = ConcurrentHashMap.newKeySet();
 
@@ -159,6 +162,7 @@ final class ModelKernel implements KernelCache, Host {
     public void dropName(long directory, byte[] name, boolean gone) {
         onDropAt.accept(directory);
         onDroppedName.run();
+        onlyExpired.merge(new String(name, UTF_8), !gone, Boolean::logicalAnd);
         notifications.add(() -> names.remove(new Name(directory, new String(name, UTF_8))));
     }
 
@@ -173,8 +177,13 @@ final class ModelKernel implements KernelCache, Host {
     }
 
     @Override
-    public boolean prune(List<Long> nodes) {
+    public boolean canPrune() {
         return false;
+    }
+
+    @Override
+    public void prune(List<Long> nodes) {
+        throw new UnsupportedOperationException();
     }
 
     @Override

@@ -119,6 +119,24 @@ class UntoldChangesTest {
         awaitSize(2, () -> kernel.stat(ROOT, "run/d/log").size());
     }
 
+    @Test
+    void aKernelThatCannotPrune_losesTheFormerNameOfAFile_unlessThatIsOpen() {
+        rest.putContent("/m/run/d/job", "1");
+        here.catchUp();
+        Descriptor log = kernel.open(ROOT, "run/d/log", ModelKernel.O_RDWR);
+        assertThat(kernel.stat(ROOT, "run/d/job").size()).isOne();
+
+        rest.rename("/m/run/d/job", "/m/run/done");
+        rest.rename("/m/run/d/log", "/m/run/log.1");
+        here.catchUp();
+
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(kernel.onlyExpired)
+                        .containsEntry("job", false)
+                        .containsEntry("log", true));
+        kernel.close(log);
+    }
+
     /** Such a kernel takes a dropped name from the programs too, and getcwd(2) fails until somebody looks it up. */
     @ParameterizedTest
     @ValueSource(strings = {"gap", "remount"})

@@ -81,6 +81,11 @@ public final class Cache {
 
         void name(Node node, NodeRecords.Name name, boolean gone);
 
+        /** Another client has taken this name from a node that still exists. */
+        default void formerName(Node node, NodeRecords.Name name) {
+            name(node, name, false);
+        }
+
         /** Another client has moved a directory that the kernel knows. */
         void moved(Node directory);
 
@@ -823,7 +828,11 @@ public final class Cache {
     }
 
     private void withdraw(Link link, Fate fate, long version) {
-        outdateName(link, fate == Fate.GONE);
+        if (fate == Fate.EXISTS) {
+            outdated.formerName(link.node, NodeRecords.Name.of(link));
+        } else {
+            outdateName(link, fate == Fate.GONE);
+        }
         noteTaken(link, version);
         table.records.keepFormer(link);
         link.directory.complete = false;

@@ -136,6 +136,12 @@ public final class Invalidator implements Cache.Outdated {
         names.add(new Name(node, name, gone));
     }
 
+    /** The kernel keeps a name that has only expired, and with it the node. Unless it can prune, nothing could evict that later. */
+    @Override
+    public void formerName(Node node, NodeRecords.Name name) {
+        name(node, name, !kernel.canPrune() && !node.stat.isDirectory() && node.opens == 0);
+    }
+
     /** Whether a drop of its attributes or pages is due or running. */
     public boolean hasDrops(Node node) {
         return attributes.holds(node) || pages.holds(node);
@@ -248,8 +254,9 @@ public final class Invalidator implements Cache.Outdated {
         long before = nodes.bytes();
         try {
             List<Node> held = nodes.evict();
-            if (!held.isEmpty()
-                    && !kernel.prune(held.stream().map(node -> node.id).toList())) {
+            if (!held.isEmpty() && kernel.canPrune()) {
+                kernel.prune(held.stream().map(node -> node.id).toList());
+            } else {
                 // A directory that loses its name may be the working directory of a program, so it goes last.
                 held.stream()
                         .filter(node -> node.opens == 0 && (!node.stat.isDirectory() || nodes.mustGo(node)))

@@ -217,7 +217,12 @@ public final class ShortReads implements KernelCache {
     }
 
     @Override
-    public boolean prune(List<Long> nodes) {
-        return kernel.prune(nodes);
+    public boolean canPrune() {
+        return kernel.canPrune();
+    }
+
+    @Override
+    public void prune(List<Long> nodes) {
+        kernel.prune(nodes);
     }
 }

@@ -41,6 +41,9 @@ public interface KernelCache {
         return true;
     }
 
-    /** Asks the kernel to forget those of these nodes that no program uses. False if it is too old for that. */
-    boolean prune(List<Long> nodes);
+    /** False if the kernel is too old for {@link #prune}. */
+    boolean canPrune();
+
+    /** Asks the kernel to forget those of these nodes that no program uses. Only if it {@link #canPrune}. */
+    void prune(List<Long> nodes);
 }

@@ -65,14 +65,16 @@ record Notifications(Channel channel, Handshake agreed, Executor gate) implement
     }
 
     @Override
-    public boolean prune(List<Long> nodes) {
-        if (agreed.canPrune()) {
-            send(PRUNE, 16 + Long.BYTES * nodes.size(), out -> {
-                out.putInt(nodes.size()).putInt(0).putLong(0);
-                nodes.forEach(out::putLong);
-            });
-        }
+    public boolean canPrune() {
         return agreed.canPrune();
+    }
+
+    @Override
+    public void prune(List<Long> nodes) {
+        send(PRUNE, 16 + Long.BYTES * nodes.size(), out -> {
+            out.putInt(nodes.size()).putInt(0).putLong(0);
+            nodes.forEach(out::putLong);
+        });
     }
 
     void resend() {

@@ -109,7 +109,7 @@ public record InheritedNodes(Cache cache, Remote remote, Exports exports, Kernel
             all.forEach(node -> node.names()
                     .forEach(name ->
                             kernel.dropName(name.directory(), name.name().toBytes(), false)));
-            for (int first = 0; first < all.size(); first += PRUNED_AT_ONCE) {
+            for (int first = 0; kernel.canPrune() && first < all.size(); first += PRUNED_AT_ONCE) {
                 kernel.prune(all.subList(first, Math.min(all.size(), first + PRUNED_AT_ONCE)).stream()
                         .map(Inherited::id)
                         .toList());
