@@ -934,6 +934,14 @@ public final class OpenFiles implements AutoCloseable {
         }
     }
 
+    /** Stops without a word to the cluster, as a crash does. What is not stored is lost, and the lease runs out. */
+    public void abandon() {
+        synchronized (calls.monitor) {
+            closed = true;
+            leases.abandon();
+        }
+    }
+
     private void requireOpen() {
         if (closed) {
             throw new UnavailableException("the open files are closed");

@@ -881,6 +881,23 @@ class OpenFilesTest {
     }
 
     @Test
+    void abandonedFiles_leaveTheirLeaseToRunOut_andNeedNoMoreTicks() {
+        OpenFiles abandoned = over(client);
+        abandoned.open(A, CREATE);
+        long sent = client.requestsSent();
+
+        abandoned.abandon();
+        nanos.addAndGet(LeaseKeeper.RENEW_NANOS);
+        abandoned.tick();
+
+        assertThat(client.requestsSent()).isEqualTo(sent);
+        assertThat(direct.leases().list()).hasSize(1);
+        synchronized (abandoned.calls.monitor) {
+            assertThat(abandoned.leases.isActive()).isFalse();
+        }
+    }
+
+    @Test
     void bufferedBytes_areStoredSoonWithoutAFlush() {
         files.open(A, CREATE).write(0, text("soon"));
         after(OpenFiles.BUFFERED_NANOS);

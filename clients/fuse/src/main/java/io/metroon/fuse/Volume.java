@@ -318,6 +318,7 @@ final class Volume {
     synchronized void abandon() {
         abandoned = true;
         state.detach();
+        files.abandon();
         threads.shutdownNow();
     }
 
