@@ -78,7 +78,7 @@ public record DeleteHandler(
         } catch (RefusedException refused) {
             if (refused.code() == ErrorCode.E2BIG && tree.has(Feature.LOCKED_LARGE_TREES)) {
                 locks.requireRemovable(place, directory);
-                versions.requireDeletable(path, directory.number());
+                versions.requireDeletable(place, directory.number());
             }
             throw refused;
         }

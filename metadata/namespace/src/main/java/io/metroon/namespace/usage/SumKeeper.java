@@ -498,6 +498,17 @@ public final class SumKeeper implements TreeObserver {
         }
     }
 
+    /** Requires that a directory fits the further quotas at another place, as far as its sum is known: EDQUOT. */
+    public void requireRoomToMove(long directory, long to) {
+        Usage moved = below(directory);
+        List<RowKey> present = limitedFrom(directory);
+        for (RowKey key : limitedFrom(to)) {
+            if (moved != null && !present.contains(key)) {
+                new Standings(tree).requireWithin(key, line(key).now.plus(moved), moved);
+            }
+        }
+    }
+
     /** The sums at and above a directory that have a quota. */
     List<RowKey> limitedFrom(long directory) {
         List<RowKey> keys = new ArrayList<>();

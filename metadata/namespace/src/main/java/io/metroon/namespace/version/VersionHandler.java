@@ -59,6 +59,9 @@ public record VersionHandler(Tree tree, VersionStore store) {
         if (change.lockMillis() != null && change.lockMillis() != 0) {
             RetentionLocks.requireWithinBound(tree.rows(), change.lockMillis());
         }
+        if (change.lockMode() != null && !settings.lockable()) {
+            throw Checks.invalid("a mode alone locks nothing: also give the time of the locks");
+        }
         if (settings.lockable() && settings.state() != VersionSettings.State.ENABLED) {
             throw Checks.refused(
                     RetentionLocks.FORBIDDEN, change.path(), "versions with locks can't be off or suspended");

@@ -5,16 +5,20 @@ import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Usage;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.metroon.namespace.run.Row;
+import io.metroon.namespace.snapshot.Schedules;
+import io.metroon.namespace.snapshot.Snapshots;
 import io.metroon.namespace.tree.Checks;
 import io.metroon.namespace.tree.Dentry;
 import io.metroon.namespace.tree.Inode;
 import io.metroon.namespace.tree.LookupResult;
 import io.metroon.namespace.tree.Tree;
 import io.metroon.namespace.tree.TreeObserver;
+import io.metroon.namespace.usage.Standings;
 import io.metroon.namespace.usage.SumKeeper;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -22,6 +26,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -113,7 +118,7 @@ public final class VersionKeeper implements TreeObserver {
             return;
         }
         if (before.isDirectory() && fate != Tree.Fate.UNDECIDED && tree.cause() != Tree.Cause.BACKGROUND) {
-            endTop(from == null ? null : from.path(), before.number());
+            endTop(from == null ? null : from.path(), before);
         }
         Position position = from == null ? null : positions.of(from, before.type());
         if (from != null && position != null) {
@@ -140,10 +145,12 @@ public final class VersionKeeper implements TreeObserver {
         }
     }
 
-    private void endTop(@Nullable FilePath path, long directory) {
+    private void endTop(@Nullable FilePath place, Inode inode) {
+        long directory = inode.number();
         if (!versions.tops().hasAnyIn(directory)) {
             return;
         }
+        FilePath path = place == null ? formerPath(inode) : place;
         if (tree.cause() == Tree.Cause.RESTORE) {
             // Whoever restores expects entries to come back, not their protection to end.
             throw RefusedException.at(
@@ -152,14 +159,30 @@ public final class VersionKeeper implements TreeObserver {
                     (path == null ? "" : path + ": ")
                             + "this would remove or replace a directory that keeps versions: delete or move it first");
         }
-        requireDeletable(path, directory);
+        requireNoTop(path, directory);
         history.flush();
         store.configure(directory, VersionSettings.OFF);
     }
 
+    private @Nullable FilePath formerPath(Inode directory) {
+        FilePath parent = new Standings(tree).pathOf(directory.parent());
+        Name name = directory.name() == null ? null : Name.of(directory.name());
+        return parent != null && name != null && parent.hasRoomFor(name) ? parent.child(name) : null;
+    }
+
+    /** Refuses as the recursive delete of a directory with entries would. */
+    public void requireDeletable(LookupResult place, long directory) {
+        if (!store.isUnused()) {
+            requireNoTop(place.path(), directory);
+            if (positions.of(place, EntryType.DIRECTORY) != null) {
+                versions.requireRestored(place.path(), directory);
+            }
+        }
+    }
+
     /** A top can be deleted once it has no file and no version of one; with locks, nothing but directories. No directory above it can. */
-    public void requireDeletable(@Nullable FilePath path, long directory) {
-        if (store.isUnused() || !versions.tops().hasAnyIn(directory)) {
+    private void requireNoTop(@Nullable FilePath path, long directory) {
+        if (!versions.tops().hasAnyIn(directory)) {
             return;
         }
         Usage below = sums.below(directory);
@@ -183,8 +206,34 @@ public final class VersionKeeper implements TreeObserver {
 
     @Override
     public void move(LookupResult from, Inode before, LookupResult to, Inode.Draft after) {
-        unlink(from, before, Tree.Fate.UNDECIDED);
-        link(to, before, after);
+        try {
+            unlink(from, before, Tree.Fate.UNDECIDED);
+            link(to, before, after);
+        } catch (RefusedException refused) {
+            if (refused.code() == ErrorCode.E2BIG && tree.cause().isVisible()) {
+                requireCopyable(from, before.number(), to);
+            }
+            throw refused;
+        }
+    }
+
+    /** After E2BIG, {@code mv} in a mount copies the directory and deletes it. That must neither lose a protection nor stop half way. */
+    private void requireCopyable(LookupResult from, long directory, LookupResult to) {
+        Snapshots snapshots = new Snapshots(tree.rows());
+        if (snapshots.existIn(directory)
+                || snapshots.existBelow(directory)
+                || Stream.concat(new Schedules(tree.rows()).directories(), new Standings(tree).limitedDirectories())
+                        .anyMatch(one -> tree.isAttached(one, directory))) {
+            throw Checks.refused(
+                    ErrorCode.EBUSY,
+                    from.path(),
+                    tooMany("move it in parts, and note that its quotas, snapshots and schedules stay behind"));
+        }
+        sums.requireRoomToMove(directory, to.directory());
+    }
+
+    private String tooMany(String advice) {
+        return "where versions are kept, one step moves at most " + movedEntriesMax(tree) + " entries: " + advice;
     }
 
     @Override
@@ -223,10 +272,7 @@ public final class VersionKeeper implements TreeObserver {
                     String advice = tree.isDetached(inode.number())
                             ? "undelete it to a directory without versions, and move it from there in parts"
                             : "move it in parts";
-                    throw Checks.refused(
-                            ErrorCode.E2BIG,
-                            place.path(),
-                            "where versions are kept, one step moves at most " + entriesMax + " entries: " + advice);
+                    throw Checks.refused(ErrorCode.E2BIG, place.path(), tooMany(advice));
                 }
                 Row child = children.next();
                 Dentry dentry = Dentry.decode(child.value());

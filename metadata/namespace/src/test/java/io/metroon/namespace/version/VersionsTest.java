@@ -23,6 +23,7 @@ import io.metroon.namespace.Query;
 import io.metroon.namespace.Quota;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.SnapshotChange;
 import io.metroon.namespace.machine.Tester;
 import io.metroon.namespace.model.Anchor;
 import io.metroon.namespace.model.Attributes;
@@ -33,6 +34,7 @@ import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Limits;
+import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.Stat;
 import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectInfo;
@@ -72,6 +74,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class VersionsTest {
@@ -507,11 +510,64 @@ class VersionsTest {
         Command restore = RestoreTest.restore("/p/.snapshot/s/b", null);
 
         for (Command command : List.of(restore, RollbackTest.back("/p", "s", "kept"))) {
-            assertThat(tester.refused(command).code()).as("%s", command).isEqualTo(ErrorCode.EBUSY);
+            Refusal refusal = tester.refused(command);
+            assertThat(refusal.code()).as("%s", command).isEqualTo(ErrorCode.EBUSY);
+            assertThat(refusal.path()).isEqualTo(path("/p/b"));
         }
 
         tester.must(delete("/p/b"), restore);
         assertThat(tester.read("/p/b/f")).isEqualTo("1");
+    }
+
+    @Test
+    void aModeWithoutATime_isNoLock() {
+        Command mode = new Command.OnVersions(
+                new VersionChange.Configure(path("/v"), null, null, null, VersionLock.Mode.COMPLIANCE, null));
+
+        assertThat(tester.refused(mode).code()).isEqualTo(ErrorCode.EINVAL);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "nothing, E2BIG",
+        "snapshot, EBUSY",
+        "schedule, EBUSY",
+        "quota, EBUSY",
+        "small target, EDQUOT",
+        "small root, E2BIG"
+    })
+    void aLargeMove_isLeftToBeCopied_onlyIfThatLosesNothingAndFits(String with, ErrorCode expected) {
+        Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
+        small.must(directory("/v"), History.on("/v"), directory("/p"), directory("/p/d"));
+        IntStream.range(0, 9).forEach(i -> small.must(content("/p/d/" + i, "x")));
+        small.must(
+                switch (with) {
+                    case "snapshot" -> Tester.take("/p/d", "s");
+                    case "schedule" ->
+                        new Command.Snapshot(new SnapshotChange.Schedule(path("/p"), Name.of("h"), 3_600_000, 1));
+                    case "quota" -> Tester.quota("/p/d", Quota.UNLIMITED, 100);
+                    case "small target" -> Tester.quota("/v", Quota.UNLIMITED, 8);
+                    case "small root" -> Tester.quota("/", Quota.UNLIMITED, 10);
+                    default -> directory("/other");
+                });
+
+        assertThat(small.refused(rename("/p", "/v/p", Command.RenameMode.REPLACE))
+                        .code())
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void aTreeTooLargeToCheck_isNotLeftToBeDeletedInParts_whileItIsBeingRestored() {
+        tester.must(directory("/p"), chmod("/p", 0777), directory("/v/d"), chmod("/v/d", 0777));
+        for (int first = 0; first < 11_000; first += 500) {
+            tester.must(new Command.Batch(IntStream.range(first, first + 500)
+                    .mapToObj(name -> new Command.Keyed(Tester.file("/p/" + name), null))
+                    .toList()));
+        }
+        tester.must(Tester.take("/p", "s"), RestoreTest.restore("/p/.snapshot/s", "/v/d/copy"));
+        Command delete = new Command.As(new Caller("ada", List.of()), deleteAll("/v/d"));
+
+        assertThat(tester.refused(delete).code()).isEqualTo(ErrorCode.EBUSY);
     }
 
     /** One step moves five entries where versions are kept. */
