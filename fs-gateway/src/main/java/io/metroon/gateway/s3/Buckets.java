@@ -1,10 +1,12 @@
 package io.metroon.gateway.s3;
 
+import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
+import io.metroon.namespace.RevisionedReply;
 import io.metroon.namespace.model.Attributes;
 import io.metroon.namespace.model.EntryType;
 import io.metroon.namespace.model.ErrorCode;
@@ -14,6 +16,7 @@ import io.metroon.namespace.model.object.ObjectChange;
 import io.metroon.namespace.model.object.ObjectEntry;
 import io.metroon.namespace.model.object.ObjectKey;
 import io.metroon.namespace.model.object.ObjectQuery;
+import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpHeaders;
@@ -112,14 +115,17 @@ final class Buckets {
                 new Attributes(closed ? 0700 : null, null, null, null, null, null, Map.of(), null),
                 hasSettings ? Command.IfExists.REFUSE : Command.IfExists.KEEP,
                 Condition.NONE));
-        return call.exchange()
-                .execute(hasSettings ? new Command.Transaction(commands) : commands.getFirst(), Buffer.buffer())
-                .compose(answer ->
-                        hasSettings && answer.reply() instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST
-                                ? call.bucket()
-                                        .<Reply>map(bucket -> new Reply.Stated(bucket, false))
-                                        .otherwise(refusal)
-                                : Future.succeededFuture(answer.reply()));
+        if (!hasSettings) {
+            return execute(call, commands.getFirst());
+        }
+        // Clients create their bucket again and again, and each refusal would be in the audit log.
+        return call.bucket()
+                .<Reply>map(bucket -> new Reply.Stated(bucket, false))
+                .recover(absent -> execute(call, new Command.Transaction(commands)));
+    }
+
+    private static Future<Reply> execute(S3Call call, Command command) {
+        return call.exchange().execute(command, Buffer.buffer()).map(RevisionedReply::reply);
     }
 
     /** A put at {@code BUCKET.NAME/KEY} with an unknown name reads as the creation of the bucket KEY. It must not be acknowledged. */
@@ -152,6 +158,9 @@ final class Buckets {
                                 ? Future.succeededFuture(usable.result())
                                 : Future.failedFuture(
                                         S3Error.BUCKET_OWNED.because("the bucket exists, and you can use it"));
+                    }
+                    if (HttpErrors.of(usable.cause()).status() >= HttpResponseStatus.INTERNAL_SERVER_ERROR.code()) {
+                        return Future.failedFuture(usable.cause());
                     }
                     if (!(created instanceof Refusal refusal && refusal.code() == ErrorCode.EEXIST)) {
                         call.accepted(created, false);

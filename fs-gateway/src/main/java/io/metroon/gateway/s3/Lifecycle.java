@@ -183,7 +183,7 @@ public final class Lifecycle {
                 && refused.add(bucket)
                 && !refusedBefore.contains(bucket)) {
             LOG.warn(
-                    "lifecycle rules of {} expire nothing, since they have the rights of {}: {}. Set them again as another user",
+                    "a lifecycle rule of {} can't be carried out with the rights of {}: {}. Set the rules again as another user",
                     bucket,
                     rules.user(),
                     refusal.problem().detail());
