@@ -101,6 +101,19 @@ final class SnapshotsTest {
     }
 
     @Test
+    void aConditionThatWouldNotBeChecked_stopsARollbackAndADeletion() {
+        make("/if");
+        metroon.send("POST", "/v1/snapshots/if?name=s");
+        String[] stale = {"If-Match", "\"1-1\""};
+
+        assertThat(metroon.sendJson("POST", "/v1/rollback", "{\"path\":\"/if\",\"snapshot\":\"s\"}", stale)
+                        .problem())
+                .isEqualTo("400 EINVAL");
+        assertThat(metroon.send("DELETE", "/v1/snapshots/if?name=s", stale).problem())
+                .isEqualTo("400 EINVAL");
+    }
+
+    @Test
     void aRollback_isUndoneByAnother() {
         make("/back");
         metroon.send("POST", "/v1/snapshots/back?name=s");

@@ -108,6 +108,7 @@ final class SnapshotRoutes {
 
     private static Future<Response> rollBack(Exchange call) {
         call.parameters().only(Set.of());
+        Preconditions.requireNone(call.headers(), "a rollback keeps what it replaces");
         return JsonBodies.read(call).compose(body -> {
             StrictJsonObject members = StrictJsonObject.parse(body, ROLLBACK_MEMBERS);
             byte[] name = members.bytes("snapshot");
@@ -362,6 +363,7 @@ final class SnapshotRoutes {
     }
 
     private static Future<Response> delete(Exchange call) {
+        Preconditions.requireNone(call.headers(), "snapshots and schedules have no entity tag");
         FilePath path = path(call);
         SnapshotChange change = call.parameters().has("schedule")
                 ? new SnapshotChange.Schedule(path, scheduleName(call), 0, 0)
