@@ -530,15 +530,18 @@ class GatewayCommandsTest {
     }
 
     @Test
-    void aChangeOfAUserThatIsRefused_setsNoPasswordThatNobodyKnows() {
+    void aChangeOfAUserThatIsRefused_setsNoPasswordAndGrantsNothing() {
         gateway.service.raiseLevel();
         metroon.input("long enough".getBytes(StandardCharsets.UTF_8));
         done("user", "add", "root", "--password-stdin", "--timeout", "60");
 
         assertThat(asRoot("user", "change", "root", "--new-password", "--acts-for", "no/name", "--timeout", "60"))
                 .isEqualTo(ExitCode.REFUSED);
+        assertThat(asRoot("user", "change", "root", "--acts-for", "*", "--group", "no/name"))
+                .isEqualTo(ExitCode.REFUSED);
 
         assertThat(asRoot("user", "list")).as(metroon.err()).isZero();
+        assertThat(metroon.out()).doesNotContain("acts for");
     }
 
     private int asRoot(String... args) {

@@ -166,12 +166,21 @@ public final class Accounts {
      * @param password null to keep it
      */
     public void changeUser(String name, @Nullable List<String> groups, @Nullable String password) {
+        changeUser(name, groups, password, null);
+    }
+
+    /** The same, and {@link #setActsFor} in the same step unless {@code actsFor} is null. */
+    public void changeUser(
+            String name, @Nullable List<String> groups, @Nullable String password, @Nullable List<String> actsFor) {
         ObjectNode body = JSON.createObjectNode();
         if (groups != null) {
             groups.forEach(body.putArray("groups")::add);
         }
         if (password != null) {
             body.put("password", password);
+        }
+        if (actsFor != null) {
+            actsFor.forEach(body.putArray("actsFor")::add);
         }
         JsonNode unused = operations.json("PATCH", user(name), bytes(body));
     }
@@ -188,9 +197,7 @@ public final class Accounts {
      * @param rules each is a name, {@code @GROUP}, or {@code *} for all but root
      */
     public void setActsFor(String name, List<String> rules) {
-        ObjectNode body = JSON.createObjectNode();
-        rules.forEach(body.putArray("actsFor")::add);
-        JsonNode unused = operations.json("PATCH", user(name), bytes(body));
+        changeUser(name, null, null, rules);
     }
 
     /** Removes a user with all tokens. The user's files keep their owner. */

@@ -157,14 +157,16 @@ public final class UserVerb {
             String made = renew && given.isEmpty() ? random() : null;
             try (MetroonClient client = cluster.connect()) {
                 Accounts accounts = client.blocking().accounts();
-                if (actsFor != null) {
-                    accounts.setActsFor(
+                if (groups != null || actsFor != null || !without) {
+                    accounts.changeUser(
                             name,
-                            actsFor.stream().filter(rule -> !rule.isEmpty()).toList());
-                }
-                // After what can be refused, since a new password is shown only at the end.
-                if (groups != null || !without) {
-                    accounts.changeUser(name, groups, given.orElse(made));
+                            groups,
+                            given.orElse(made),
+                            actsFor == null
+                                    ? null
+                                    : actsFor.stream()
+                                            .filter(rule -> !rule.isEmpty())
+                                            .toList());
                 }
                 if (without) {
                     accounts.removePassword(name);
