@@ -17,7 +17,7 @@ final class VotesBySlot {
     /** None is empty. */
     private final TreeMap<Long, Page> pages = new TreeMap<>();
 
-    private @Nullable Page recent;
+    private @Nullable Page recentPage;
 
     private static final class Page {
         final long number;
@@ -36,10 +36,10 @@ final class VotesBySlot {
     }
 
     private @Nullable Page pageOf(long slot) {
-        if (recent == null || recent.number != slot >> PAGE_BITS) {
-            recent = pages.get(slot >> PAGE_BITS);
+        if (recentPage == null || recentPage.number != slot >> PAGE_BITS) {
+            recentPage = pages.get(slot >> PAGE_BITS);
         }
-        return recent;
+        return recentPage;
     }
 
     @Nullable Vote get(long slot) {
@@ -68,7 +68,7 @@ final class VotesBySlot {
         page.taken &= ~(1L << place(vote.slot()));
         if (page.taken == 0) {
             pages.remove(page.number);
-            recent = null;
+            recentPage = null;
         }
     }
 

@@ -49,6 +49,7 @@ final class Fingerprint {
             "chosenAtElection",
             "undecided",
             "commitTicks",
+            "recentPage",
             "ballots");
     private static final Map<Class<?>, List<Field>> FIELDS = new ConcurrentHashMap<>();
 
@@ -80,6 +81,7 @@ final class Fingerprint {
             case Enum<?> constant -> add(constant.name());
             case String text -> add(text.getBytes(java.nio.charset.StandardCharsets.UTF_8));
             case byte[] bytes -> add(bytes);
+            case Object[] places -> addPresent(places);
             case Optional<?> optional -> add(optional.orElse(null));
             case Map<?, ?> map -> addMap(map);
             case Collection<?> collection -> addCollection(collection);
@@ -92,6 +94,16 @@ final class Fingerprint {
         add((long) bytes.length);
         for (byte octet : bytes) {
             add((long) octet);
+        }
+        return this;
+    }
+
+    /** Its owner has a bit for each place that is taken. */
+    private Fingerprint addPresent(Object[] places) {
+        for (Object value : places) {
+            if (value != null) {
+                add(value);
+            }
         }
         return this;
     }
