@@ -243,7 +243,7 @@ public final class SnapshotHandler {
         long directory = Schedules.directory(due);
         RowKey key = new RowKey.Encoded(Table.SNAPSHOT, due.key());
         boolean hasPath = VisibleTree.of(tree).hasPath(directory);
-        if (!hasPath && (!tree.has(Feature.PAUSED_SCHEDULES) || tree.find(directory) == null)) {
+        if (!hasPath && !(tree.has(Feature.PAUSED_SCHEDULES) && tree.isInTrash(directory))) {
             rows.remove(key);
             shares.release(Pool.SCHEDULES, key);
             return true;

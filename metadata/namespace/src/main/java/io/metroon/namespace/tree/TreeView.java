@@ -121,6 +121,16 @@ public class TreeView {
         return view.contains(new TreeKey.Detached(directory)) || view.contains(new TreeKey.Trashed(directory));
     }
 
+    /** Whether a directory is at or below one that can be undeleted. */
+    public final boolean isInTrash(long directory) {
+        long at = directory;
+        while (at != ROOT && !isDetached(at)) {
+            Inode inode = find(at);
+            at = inode == null ? ROOT : inode.parent();
+        }
+        return view.contains(new TreeKey.Trashed(at));
+    }
+
     /** Whether a directory is at or below another one, and nothing between them is detached. */
     public final boolean isAttached(long directory, long top) {
         long at = directory;

@@ -6,6 +6,7 @@ import io.metroon.namespace.account.Pool;
 import io.metroon.namespace.account.Shares;
 import io.metroon.namespace.model.ErrorCode;
 import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.store.RowFormat;
 import io.metroon.namespace.store.RowKey;
@@ -498,15 +499,17 @@ public final class SumKeeper implements TreeObserver {
         }
     }
 
-    /** Requires that a directory fits the further quotas at another place, as far as its sum is known: EDQUOT. */
-    public void requireRoomToMove(long directory, long to) {
-        Usage moved = below(directory);
-        List<RowKey> present = limitedFrom(directory);
+    /** The limit of a directory's quota that a copy of one directory in another would exceed; null if none is known. */
+    public @Nullable QuotaLimit exceededByCopy(long directory, long to) {
+        Usage copied = below(directory);
         for (RowKey key : limitedFrom(to)) {
-            if (moved != null && !present.contains(key)) {
-                new Standings(tree).requireWithin(key, line(key).now.plus(moved), moved);
+            Sum.Excess excess =
+                    copied == null ? null : line(key).now.plus(copied).excess(copied, tree.overlay());
+            if (excess != null) {
+                return excess.limit();
             }
         }
+        return null;
     }
 
     /** The sums at and above a directory that have a quota. */

@@ -59,7 +59,7 @@ public record VersionHandler(Tree tree, VersionStore store) {
         if (change.lockMillis() != null && change.lockMillis() != 0) {
             RetentionLocks.requireWithinBound(tree.rows(), change.lockMillis());
         }
-        if (change.lockMode() != null && !settings.lockable()) {
+        if (change.lockMode() != null && change.lockMillis() == null && settings.lockMillis() == 0) {
             throw Checks.invalid("a mode alone locks nothing: also give the time of the locks");
         }
         if (settings.lockable() && settings.state() != VersionSettings.State.ENABLED) {

@@ -8,6 +8,7 @@ import io.metroon.namespace.model.FilePath;
 import io.metroon.namespace.model.Name;
 import io.metroon.namespace.model.RefusedException;
 import io.metroon.namespace.model.Usage;
+import io.metroon.namespace.model.Usage.QuotaLimit;
 import io.metroon.namespace.model.version.VersionSettings;
 import io.metroon.namespace.run.Row;
 import io.metroon.namespace.snapshot.Schedules;
@@ -229,7 +230,11 @@ public final class VersionKeeper implements TreeObserver {
                     from.path(),
                     tooMany("move it in parts, and note that its quotas, snapshots and schedules stay behind"));
         }
-        sums.requireRoomToMove(directory, to.directory());
+        QuotaLimit exceeded = sums.exceededByCopy(directory, to.directory());
+        if (exceeded != null) {
+            throw Checks.refused(ErrorCode.EDQUOT, to.path(), tooMany("move it in parts; a copy would exceed a quota"))
+                    .exceeding(exceeded);
+        }
     }
 
     private String tooMany(String advice) {

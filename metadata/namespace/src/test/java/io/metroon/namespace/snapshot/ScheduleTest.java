@@ -86,9 +86,7 @@ class ScheduleTest {
     void aSchedule_endsWithItsDirectory() {
         tester.must(directory("/a"), directory("/a/d"), content("/a/d/f", "1"), schedule("/a/d", HOUR, 1));
         tester.must(deleteAll("/a"));
-        tester.must(new Command.Reclaim(1), Tester.emptyTrash());
-        tester.reclaim();
-        tester.stampMillis += HOUR;
+        tester.must(Tester.emptyTrash(), new Command.Reclaim(1));
         tester.reclaim();
         tester.stampMillis += HOUR;
         assertThat(tester.hasReclaimable()).isFalse();

@@ -534,7 +534,7 @@ class VersionsTest {
         "schedule, EBUSY",
         "quota, EBUSY",
         "small target, EDQUOT",
-        "small root, E2BIG"
+        "small root, EDQUOT"
     })
     void aLargeMove_isLeftToBeCopied_onlyIfThatLosesNothingAndFits(String with, ErrorCode expected) {
         Tester small = new Tester(new Limits(64, 400, 32, 5, 1, 50, 20_000));
