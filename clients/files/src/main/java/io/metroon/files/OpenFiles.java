@@ -938,8 +938,11 @@ public final class OpenFiles implements AutoCloseable {
     public void abandon() {
         synchronized (calls.monitor) {
             closed = true;
+            buffering.clear();
+            repetitions.clear();
             leases.abandon();
         }
+        ExitFlush.remove(this);
     }
 
     private void requireOpen() {

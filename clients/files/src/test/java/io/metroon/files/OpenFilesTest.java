@@ -883,7 +883,7 @@ class OpenFilesTest {
     @Test
     void abandonedFiles_leaveTheirLeaseToRunOut_andNeedNoMoreTicks() {
         OpenFiles abandoned = over(client);
-        abandoned.open(A, CREATE);
+        abandoned.open(A, CREATE).write(0, text("lost"));
         long sent = client.requestsSent();
 
         abandoned.abandon();

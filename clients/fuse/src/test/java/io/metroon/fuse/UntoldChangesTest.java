@@ -137,6 +137,19 @@ class UntoldChangesTest {
         kernel.close(log);
     }
 
+    @Test
+    void aNewNameThatWasFoundBeforeItsEvent_isNotTakenFromItsProgram() {
+        here.catchUp();
+        here.feed.hold();
+        rest.rename("/m/run/d/log", "/m/run/log");
+        assertThat(kernel.stat(ROOT, "run/log").size()).isOne();
+
+        here.catchUp();
+
+        await().atMost(Duration.ofSeconds(20)).until(() -> kernel.onlyExpired.containsKey("log"));
+        assertThat(kernel.onlyExpired).containsEntry("log", true);
+    }
+
     /** Such a kernel takes a dropped name from the programs too, and getcwd(2) fails until somebody looks it up. */
     @ParameterizedTest
     @ValueSource(strings = {"gap", "remount"})

@@ -828,11 +828,11 @@ public final class Cache {
     }
 
     private void withdraw(Link link, Fate fate, long version) {
-        if (fate == Fate.EXISTS) {
-            outdated.formerName(link.node, NodeRecords.Name.of(link));
-        } else {
-            outdateName(link, fate == Fate.GONE);
-        }
+        outdateName(link, fate == Fate.GONE);
+        unlinkTaken(link, fate, version);
+    }
+
+    private void unlinkTaken(Link link, Fate fate, long version) {
         noteTaken(link, version);
         table.records.keepFormer(link);
         link.directory.complete = false;
@@ -1187,7 +1187,10 @@ public final class Cache {
         boolean isOnly = (exact == null || exact.node != node) && (node.stat.nlink() <= 1 || node.stat.isDirectory());
         for (Link link :
                 node.links.stream().filter(link -> link.name.equals(name)).toList()) {
-            if (link == exact || isOnly) {
+            if (link == exact && fate == Fate.EXISTS) {
+                outdated.formerName(node, NodeRecords.Name.of(link));
+                unlinkTaken(link, fate, version);
+            } else if (link == exact || isOnly) {
                 withdraw(link, fate, version);
             }
             outdateNames(link.directory, name);
