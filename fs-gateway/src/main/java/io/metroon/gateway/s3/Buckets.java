@@ -4,6 +4,8 @@ import io.metroon.gateway.http.HttpErrors;
 import io.metroon.gateway.http.Response;
 import io.metroon.namespace.Command;
 import io.metroon.namespace.Condition;
+import io.metroon.namespace.Query;
+import io.metroon.namespace.ReadMode;
 import io.metroon.namespace.Refusal;
 import io.metroon.namespace.Reply;
 import io.metroon.namespace.RevisionedReply;
@@ -119,9 +121,13 @@ final class Buckets {
             return execute(call, commands.getFirst());
         }
         // Clients create their bucket again and again, and each refusal would be in the audit log.
-        return call.bucket()
-                .<Reply>map(bucket -> new Reply.Stated(bucket, false))
-                .recover(absent -> execute(call, new Command.Transaction(commands)));
+        Query find =
+                new Query.OnObjects(new ObjectQuery.Bucket(call.request().bucketPath(), ObjectQuery.Bucket.Use.FIND));
+        return call.exchange()
+                .query(find, new ReadMode.Linearizable(), call.exchange().timeout())
+                .compose(found -> found.reply() instanceof Reply.Stated bucket
+                        ? Future.succeededFuture(new Reply.Stated(bucket.stat(), false))
+                        : execute(call, new Command.Transaction(commands)));
     }
 
     private static Future<Reply> execute(S3Call call, Command command) {
