@@ -539,6 +539,8 @@ class GatewayCommandsTest {
                 .isEqualTo(ExitCode.REFUSED);
         assertThat(asRoot("user", "change", "root", "--acts-for", "*", "--group", "no/name"))
                 .isEqualTo(ExitCode.REFUSED);
+        assertThat(asRoot("user", "change", "root", "--acts-for", "*", "--new-password", "--no-password"))
+                .isEqualTo(ExitCode.REFUSED);
 
         assertThat(asRoot("user", "list")).as(metroon.err()).isZero();
         assertThat(metroon.out()).doesNotContain("acts for");

@@ -173,11 +173,13 @@ public final class Accounts {
     public void changeUser(
             String name, @Nullable List<String> groups, @Nullable String password, @Nullable List<String> actsFor) {
         ObjectNode body = JSON.createObjectNode();
+        patchUser(name, password == null ? body : body.put("password", password), groups, actsFor);
+    }
+
+    private void patchUser(
+            String name, ObjectNode body, @Nullable List<String> groups, @Nullable List<String> actsFor) {
         if (groups != null) {
             groups.forEach(body.putArray("groups")::add);
-        }
-        if (password != null) {
-            body.put("password", password);
         }
         if (actsFor != null) {
             actsFor.forEach(body.putArray("actsFor")::add);
@@ -187,8 +189,12 @@ public final class Accounts {
 
     /** Removes the password of a user, who then logs in by a token, a certificate or an identity provider. */
     public void removePassword(String name) {
-        JsonNode unused = operations.json(
-                "PATCH", user(name), bytes(JSON.createObjectNode().putNull("password")));
+        removePassword(name, null, null);
+    }
+
+    /** The same, and the other changes of {@link #changeUser(String, List, String, List)} in the same step. */
+    public void removePassword(String name, @Nullable List<String> groups, @Nullable List<String> actsFor) {
+        patchUser(name, JSON.createObjectNode().putNull("password"), groups, actsFor);
     }
 
     /**

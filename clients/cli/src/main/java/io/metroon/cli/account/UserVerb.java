@@ -154,22 +154,16 @@ public final class UserVerb {
         @Override
         public Integer call() throws IOException {
             Optional<String> given = given();
-            String made = renew && given.isEmpty() ? random() : null;
+            String made = renew && !without && given.isEmpty() ? random() : null;
+            List<String> rules = actsFor == null
+                    ? null
+                    : actsFor.stream().filter(rule -> !rule.isEmpty()).toList();
             try (MetroonClient client = cluster.connect()) {
                 Accounts accounts = client.blocking().accounts();
-                if (groups != null || actsFor != null || !without) {
-                    accounts.changeUser(
-                            name,
-                            groups,
-                            given.orElse(made),
-                            actsFor == null
-                                    ? null
-                                    : actsFor.stream()
-                                            .filter(rule -> !rule.isEmpty())
-                                            .toList());
-                }
                 if (without) {
-                    accounts.removePassword(name);
+                    accounts.removePassword(name, groups, rules);
+                } else {
+                    accounts.changeUser(name, groups, given.orElse(made), rules);
                 }
             }
             report("Changed", made);
