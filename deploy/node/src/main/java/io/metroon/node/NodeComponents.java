@@ -475,7 +475,7 @@ final class NodeComponents {
         NodeCertificates renewed = certificates;
         if (renewed != null) {
             metrics.watch(renewed);
-            renewal = vertx.setPeriodic(RENEWAL_MILLIS, id -> renew(renewed));
+            renewal = vertx.setPeriodic(RENEWAL_MILLIS, id -> renew(renewed, opened.epoch()));
         }
         if (identityProvider != null) {
             providerKeysTimer = identityProvider.keepFresh();
@@ -520,7 +520,10 @@ final class NodeComponents {
         return user;
     }
 
-    private void renew(NodeCertificates renewed) {
+    private void renew(NodeCertificates renewed, EpochConfig epoch) {
+        if (epoch.members().size() > 1) {
+            renewed.notePeers();
+        }
         // Each time: certificates also run out, and a handshake may have begun before the files changed.
         gateway.closeConnections(renewed::hasLapsed);
         if (!reloaded.isComplete()) {

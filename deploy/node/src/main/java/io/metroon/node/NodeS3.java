@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 final class NodeS3 {
     private NodeS3() {}
 
-    /** Null if the node serves no S3. */
+    /** Null if the node serves no S3. {@code certifiedHosts} is not copied, since a renewal changes it. */
     static @Nullable S3Config of(
             NodeConfig config, PeerSecret shared, AccessKeys.@Nullable RootKey root, Set<String> certifiedHosts)
             throws IOException {
@@ -46,12 +46,11 @@ final class NodeS3 {
                         Objects.requireNonNullElse(s3.domains(), List.<String>of()))
                 .flatMap(Collection::stream)
                 .map(name -> name.replace("*.", "")));
-        Set<String> hosts = lowerCase(certifiedHosts.stream());
         return new S3Config(
                 s3.port(),
                 FilePath.parse(s3.rootPath()),
                 domains,
-                hosts,
+                certifiedHosts,
                 new AccessKeys(secret::sign, root),
                 Objects.requireNonNullElse(s3.privateBuckets(), false),
                 Objects.requireNonNullElse(s3.publicReads(), true),

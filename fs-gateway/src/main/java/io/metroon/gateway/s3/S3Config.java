@@ -10,7 +10,7 @@ import java.util.Set;
  * @param port to bind, 0 for any free one
  * @param root the directory whose subdirectories are the buckets
  * @param domains the names of the endpoint, in lower case. Below each, a name is that of a bucket
- * @param hosts the names in the certificate, with their wildcards
+ * @param hosts the names in the certificate, with their wildcards, in lower case. They change when it is renewed
  * @param privateBuckets whether a bucket that is created without an ACL is closed to other users
  * @param publicReads whether owners may let anybody read
  * @param publicWrites whether their policies may also let anybody write

@@ -62,6 +62,7 @@ public final class NodeCertificates implements PeerTls {
 
     private final Set<String> hosts = ConcurrentHashMap.newKeySet();
     private volatile String refusal = "";
+    private volatile boolean hasPeers;
 
     /**
      * What the files contain.
@@ -89,6 +90,7 @@ public final class NodeCertificates implements PeerTls {
     private NodeCertificates(Vertx vertx, NodeConfig config) throws IOException {
         this.vertx = vertx;
         this.config = config;
+        hasPeers = config.members().size() > 1;
         loaded = load(read());
         toGateways = toGateways(loaded);
         users = users(loaded);
@@ -183,6 +185,11 @@ public final class NodeCertificates implements PeerTls {
         }
     }
 
+    /** Other nodes have joined, which the configuration need not name. They must be able to accept each later certificate. */
+    public void notePeers() {
+        hasPeers = true;
+    }
+
     private boolean useRevocations(String cluster) {
         Credentials nodes = loaded.nodes;
         try {
@@ -226,7 +233,7 @@ public final class NodeCertificates implements PeerTls {
             if (present.names(own) && !next.names(own)) {
                 throw new IOException(next.files().certificate() + " is not for " + own);
             }
-            if (config.members().size() > 1 && present.isTrusted(vertx) && !next.isTrusted(vertx)) {
+            if (hasPeers && present.isTrusted(vertx) && !next.isTrusted(vertx)) {
                 throw new IOException(
                         next.files().certificate() + " is not valid yet, or not signed by an authority in "
                                 + next.files().authority());
@@ -252,7 +259,7 @@ public final class NodeCertificates implements PeerTls {
     private boolean isForOwnHost(Loaded now) throws IOException {
         String host = ownHost();
         return config.http().tls() == null
-                || config.members().size() <= 1
+                || !hasPeers
                 || NetUtil.createByteArrayFromIpAddressString(host) != null
                 || !Collections.disjoint(now.clients.hosts(), List.of(host, host.replaceFirst("[^.]+", "*")));
     }

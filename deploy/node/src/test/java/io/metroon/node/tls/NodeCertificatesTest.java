@@ -192,6 +192,21 @@ class NodeCertificatesTest {
     }
 
     @Test
+    void aNodeThatBeganAlone_refusesAForeignCertificate_onceItHasPeers() throws IOException {
+        NodeConfig.Addresses own = new NodeConfig.Addresses(1, Address.loopback(8420), Address.loopback(8520));
+        TlsFiles files = write(certificate.getBytes(UTF_8), key.getBytes(UTF_8));
+        NodeCertificates loaded = NodeCertificates.of(vertx, new NodeConfig(1, directory, List.of(own)).with(files));
+        authority = new Authority(directory.resolve("foreign"));
+        authority.create(Life.OF_AUTHORITY);
+        issue("foreign.example");
+        install();
+
+        loaded.notePeers();
+
+        assertThat(loaded.reload(CLUSTER)).isFalse();
+    }
+
+    @Test
     void aNodeThatStartedWithTheFilesOfAnother_takesItsOwn() throws IOException {
         issue("other.example", CertifiedNode.of(CLUSTER, 2));
         NodeCertificates loaded = load(certificate, key);
