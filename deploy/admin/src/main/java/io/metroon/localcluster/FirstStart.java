@@ -203,6 +203,11 @@ public final class FirstStart {
                 .filter(node -> node.id().equals(String.valueOf(replaced)))
                 .map(Cluster.Node::membership)
                 .findAny();
+        Optional<String> formerPeer = cluster.nodes().stream()
+                .filter(node -> node.id().equals(Integer.toString(config.node())))
+                .map(Cluster.Node::peer)
+                .filter(peer -> !peer.equals(config.own().peer().toString()))
+                .findAny();
         boolean replacesLearner =
                 before.filter(member -> member.role().equals("learner")).isPresent();
         StoreId identity = founding.cluster().formatNewcomer(config.node(), config.data(), epochToJoinFrom(cluster));
@@ -220,13 +225,21 @@ public final class FirstStart {
             ClusterChange.Done done = replaced == null
                     ? client.blocking().change(new ClusterChange.Add(newcomer))
                     : loss.leave(client, replaced, agreed -> agreed.replacement(replaced, newcomer), progress);
-            return List.of(done.detail(), formatted());
+            return Stream.concat(Stream.of(done.detail(), formatted()), formerPeer.map(this::readdress).stream())
+                    .toList();
         } catch (MetroonException e) {
             if (!(e instanceof OutcomeUnknownException)) {
                 empty.clear();
             }
             throw e;
         }
+    }
+
+    private String readdress(String formerPeer) {
+        return "Node " + config.node() + " was reached at " + formerPeer + ", and now names "
+                + config.own().peer()
+                + ". If it has moved, put its addresses into node.yaml of the other nodes and restart them, one at a time:"
+                + " until then they send it no large content";
     }
 
     /** A new node learns from the members of the epoch in its directory, and those of {@code cluster.yaml} may all have left. */

@@ -67,6 +67,14 @@ final class Machines implements AutoCloseable {
         return node;
     }
 
+    /** Gives a machine other addresses, which only its own files name. */
+    void move(int node) throws IOException {
+        members.set(
+                node - 1, new NodeConfig.Addresses(node, Address.loopback(freePort()), Address.loopback(freePort())));
+        Files.delete(config(node));
+        NodeConfigFile.write(config(node), new NodeConfig(node, data(node), members));
+    }
+
     /** A port stays free until its node starts, so each is given out only once. */
     private int freePort() throws IOException {
         for (; ; ) {

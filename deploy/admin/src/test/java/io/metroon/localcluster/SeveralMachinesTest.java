@@ -327,7 +327,11 @@ class SeveralMachinesTest {
                 machines.firstStart(3).join(client, null, LossConsent.NONE, true, line -> {});
                 client.blocking().change(new ClusterChange.SetPriority(3, 5));
                 machines.wipe(3);
-                machines.firstStart(3).join(client, 3, LossConsent.NONE, false, line -> {});
+                machines.move(3);
+                assertThat(machines.firstStart(3).join(client, 3, LossConsent.NONE, false, line -> {}))
+                        .last()
+                        .asString()
+                        .contains("node.yaml of the other nodes");
                 assertThat(seen(client, 3).membership().role()).isEqualTo("learner");
                 assertThat(seen(client, 3).membership().priority()).isEqualTo(5);
             }
