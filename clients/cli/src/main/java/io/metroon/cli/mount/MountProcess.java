@@ -48,6 +48,7 @@ import org.jspecify.annotations.Nullable;
 record MountProcess(MountPoint point, Path state) {
     private static final String UNSTORED = "unstored-";
     private static final long POLL_MILLIS = 20;
+    private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(2);
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
 
     Path log() {
@@ -332,7 +333,7 @@ record MountProcess(MountPoint point, Path state) {
             if (deadOrOfAnother instanceof AccessDeniedException && LocalIds.geteuid() == 0) {
                 unmountByHelper();
             } else {
-                point.unmount(false);
+                unmountAfterQueue();
             }
             return;
         }
@@ -344,6 +345,11 @@ record MountProcess(MountPoint point, Path state) {
                             + unstored.getMessage() + "). Try again, or run umount",
                     unstored);
         }
+        unmountAfterQueue();
+    }
+
+    private void unmountAfterQueue() throws IOException {
+        MountTable.minorAt(point.directory()).map(KernelQueue::of).ifPresent(queue -> queue.awaitEmpty(QUEUE_PATIENCE));
         point.unmount(false);
     }
 
@@ -375,7 +381,11 @@ record MountProcess(MountPoint point, Path state) {
         try (file) {
             // Nothing can work in a mount whose process is dead, so programs that are still in it don't count.
             wasDead = file.tryLock(0, 1, false) != null;
-            point.unmount(wasDead);
+            if (wasDead) {
+                point.unmount(true);
+            } else {
+                unmountAfterQueue();
+            }
             String process = read(file).lines().findFirst().orElse("");
             Path request = syncRequest(process);
             // It fails if the process has ended and removed its directory.

@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 /** The kernel's table of mounts, and the one that mount(8) keeps beside it. */
 final class MountTable {
     private static final Path TABLE = Path.of("/proc/self/mounts");
+    private static final Path DETAILS = Path.of("/proc/self/mountinfo");
     private static final Path USER_TABLE = Path.of("/run/mount/utab");
     // proc(5): spaces, tabs, line feeds and backslashes are written in octal.
     private static final Pattern OCTAL = Pattern.compile("\\\\([0-7]{3})");
@@ -31,6 +32,16 @@ final class MountTable {
                 .map(line -> line.split(" ", -1))
                 .filter(fields -> fields.length > 2 && plain(fields[1]).equals(wanted))
                 .map(fields -> fields[2])
+                .reduce((lower, upper) -> upper);
+    }
+
+    /** The minor number of the device of the file system mounted at a directory; empty if there is none. */
+    static Optional<String> minorAt(Path directory) throws IOException {
+        return new String(Files.readAllBytes(DETAILS), StandardCharsets.UTF_8)
+                .lines()
+                .map(line -> line.split(" ", -1))
+                .filter(fields -> fields.length > 4 && plain(fields[4]).equals(directory.toString()))
+                .map(fields -> fields[2].substring(fields[2].indexOf(':') + 1))
                 .reduce((lower, upper) -> upper);
     }
 
