@@ -307,6 +307,20 @@ class KernelDataTest {
         assertThat(files.seek(reader, 0, false)).isZero();
     }
 
+    /** An old kernel queues the writes of munmap, and no drop waits for them. */
+    @Test
+    void mappedPagesThatMayStillBeQueued_areNoHole() {
+        Descriptor mapped = open(ModelKernel.O_RDWR);
+        kernel.truncate(Machine.ROOT, "f", 1 << 20);
+        machine.catchUp();
+        long reader = open(ModelKernel.O_RDONLY).handle();
+
+        kernel.writeBack(mapped, "first of many");
+
+        assertThat(files.seek(reader, 1 << 19, false)).isEqualTo(1 << 19);
+        assertThat(files.seek(reader, 0, true)).isEqualTo(1 << 20);
+    }
+
     /** As through /proc/self/fd. */
     @Test
     void aFileWithoutAName_isOpenedAgainForReading_andOutlivesItsFirstOpen() {

@@ -55,7 +55,7 @@ public final class KernelPages extends Forwarding<Request> {
     private final Map<Long, Stat> dropping = new ConcurrentHashMap<>();
 
     /** An open file. The kernel knows a size of at least {@code end}, and has no padding before that. */
-    private record Paged(int opens, AtomicLong end, Set<Long> readers) {}
+    private record Paged(int opens, AtomicLong end, Set<Long> readers, MappedWrites mapped) {}
 
     private record Open(long node, boolean writes, boolean direct) {}
 
@@ -242,6 +242,9 @@ public final class KernelPages extends Forwarding<Request> {
             boolean droppedFirst = (flags & FileHandles.O_TRUNC) != 0 && byNode.containsKey(node);
             if (droppedFirst) {
                 kernel.dropPages(node);
+                maybeQueued(node)
+                        .ifPresent(writes ->
+                                writes.awaitQueued(cache.node(node).stat.size()));
             }
             Opened opened = super.open(request, node, flags, clearsSetId);
             Node file = cache.node(node);
@@ -342,8 +345,8 @@ public final class KernelPages extends Forwarding<Request> {
             byHandle.put(opened.handle(), new Open(node, (flags & FileHandles.O_ACCMODE) != 0, opened.direct()));
             Paged paged = byNode.merge(
                     node,
-                    new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet()),
-                    (old, first) -> new Paged(old.opens + 1, old.end, old.readers));
+                    new Paged(1, new AtomicLong(size), ConcurrentHashMap.newKeySet(), new MappedWrites()),
+                    (old, first) -> new Paged(old.opens + 1, old.end, old.readers, old.mapped));
             kernel.opened(node);
             if (reads(flags)) {
                 paged.readers.add(opened.handle());
@@ -405,8 +408,20 @@ public final class KernelPages extends Forwarding<Request> {
                     }
                 }
                 kernel.dropPagesFrom(open.node, from);
+                long size = cache.node(open.node).stat.size();
+                if (offset < size && maybeQueued(open.node).isPresent()) {
+                    // Any range may be called data.
+                    return hole ? size : offset;
+                }
             }
             return super.seek(handle, offset, hole);
+        }
+
+        /** Present if a drop may have left writes in the kernel's queue. The protocol shows no version between that change and pruning. */
+        private Optional<MappedWrites> maybeQueued(long node) {
+            return Optional.ofNullable(byNode.get(node))
+                    .map(Paged::mapped)
+                    .filter(writes -> !kernel.canPrune() && writes.haveBegun());
         }
 
         /** For writing, which takes an open that also reads. */
@@ -445,8 +460,14 @@ public final class KernelPages extends Forwarding<Request> {
             long written = offset + from.remaining();
             if (!open.direct || flags == MAPPED_PAGES) {
                 resized(open.node, end -> Math.max(end, written));
+                Paged paged = flags == MAPPED_PAGES ? byNode.get(open.node) : null;
                 try {
-                    super.write(request, handle, offset, from, flags, clearsSetId);
+                    if (paged == null) {
+                        super.write(request, handle, offset, from, flags, clearsSetId);
+                    } else {
+                        paged.mapped.run(
+                                from.remaining(), () -> super.write(request, handle, offset, from, flags, clearsSetId));
+                    }
                 } catch (RuntimeException refused) {
                     if (flags == MAPPED_PAGES) {
                         lostPages.accept(cache.node(open.node));
@@ -482,7 +503,7 @@ public final class KernelPages extends Forwarding<Request> {
                     if (old.opens == 1) {
                         kernel.closed(node);
                     }
-                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.readers);
+                    return old.opens == 1 ? null : new Paged(old.opens - 1, old.end, old.readers, old.mapped);
                 });
             }
             super.release(handle);
