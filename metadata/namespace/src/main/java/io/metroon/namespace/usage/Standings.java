@@ -71,7 +71,7 @@ public record Standings(TreeView tree) {
     }
 
     /** A sum as its quota counts it. */
-    private Sum withHidden(RowKey key, Sum sum) {
+    Sum withHidden(RowKey key, Sum sum) {
         return sum.isLimited() && key instanceof UsageKey.OfDirectory of
                 ? sum.plus(HiddenUsage.of(tree, of.directory()))
                 : sum;

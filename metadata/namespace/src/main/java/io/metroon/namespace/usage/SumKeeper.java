@@ -503,8 +503,8 @@ public final class SumKeeper implements TreeObserver {
     public @Nullable QuotaLimit exceededByCopy(long directory, long to) {
         Usage copied = below(directory);
         for (RowKey key : limitedFrom(to)) {
-            Sum.Excess excess =
-                    copied == null ? null : line(key).now.plus(copied).excess(copied, tree.overlay());
+            Sum sum = new Standings(tree).withHidden(key, line(key).now);
+            Sum.Excess excess = copied == null ? null : sum.plus(copied).excess(copied, tree.overlay());
             if (excess != null) {
                 return excess.limit();
             }

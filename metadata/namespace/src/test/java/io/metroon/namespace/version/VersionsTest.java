@@ -525,6 +525,8 @@ class VersionsTest {
                 new VersionChange.Configure(path("/v"), null, null, null, VersionLock.Mode.COMPLIANCE, null));
 
         assertThat(tester.refused(mode).code()).isEqualTo(ErrorCode.EINVAL);
+        tester.must(new Command.OnVersions(new VersionChange.Configure(path("/v"), null, null, null, null, 0L)));
+        assertThat(tester.refused(mode).code()).isEqualTo(ErrorCode.EINVAL);
     }
 
     @ParameterizedTest
