@@ -150,6 +150,20 @@ class UntoldChangesTest {
         assertThat(kernel.onlyExpired).containsEntry("log", true);
     }
 
+    @Test
+    void aFormerName_isAlsoLost_ifTheNewOneWasFoundBeforeItsEvent() {
+        here.catchUp();
+        assertThat(kernel.stat(ROOT, "run/d/log").size()).isOne();
+        here.feed.hold();
+        rest.rename("/m/run/d/log", "/m/run/done");
+
+        assertThat(kernel.stat(ROOT, "run/done").size()).isOne();
+        here.catchUp();
+
+        await().atMost(Duration.ofSeconds(20))
+                .untilAsserted(() -> assertThat(kernel.onlyExpired).containsEntry("log", false));
+    }
+
     /** Such a kernel takes a dropped name from the programs too, and getcwd(2) fails until somebody looks it up. */
     @ParameterizedTest
     @ValueSource(strings = {"gap", "remount"})

@@ -48,7 +48,9 @@ import org.jspecify.annotations.Nullable;
 record MountProcess(MountPoint point, Path state) {
     private static final String UNSTORED = "unstored-";
     private static final long POLL_MILLIS = 20;
-    private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(2);
+    /** Longer than a failover. */
+    private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(5);
+
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
 
     Path log() {
@@ -331,6 +333,7 @@ record MountProcess(MountPoint point, Path state) {
             top = FileChannel.open(point.directory());
         } catch (FileSystemException deadOrOfAnother) {
             if (deadOrOfAnother instanceof AccessDeniedException && LocalIds.geteuid() == 0) {
+                awaitQueue();
                 unmountByHelper();
             } else {
                 unmountAfterQueue();
@@ -349,8 +352,12 @@ record MountProcess(MountPoint point, Path state) {
     }
 
     private void unmountAfterQueue() throws IOException {
-        MountTable.minorAt(point.directory()).map(KernelQueue::of).ifPresent(queue -> queue.awaitEmpty(QUEUE_PATIENCE));
+        awaitQueue();
         point.unmount(false);
+    }
+
+    private void awaitQueue() throws IOException {
+        MountTable.minorAt(point.directory()).map(KernelQueue::of).ifPresent(queue -> queue.awaitEmpty(QUEUE_PATIENCE));
     }
 
     /** The helper of umount(8) finds the process of another user's mount, and waits for it. */

@@ -643,8 +643,9 @@ public final class Cache {
         if (node.isLive() && node.links.size() > 1 && (stat.isDirectory() || stat.nlink() == 1)) {
             for (Link other : List.copyOf(node.links)) {
                 // An overtaken answer is still newer than a name from before its request.
-                if (other != link
-                        && (current || (!other.trusted && Math.max(other.made, other.seen) < ticket.time()))) {
+                if (other != link && current) {
+                    withdrawFormer(other, stat.version());
+                } else if (other != link && !other.trusted && Math.max(other.made, other.seen) < ticket.time()) {
                     withdraw(other, Fate.EXISTS, stat.version());
                 }
             }
@@ -830,6 +831,12 @@ public final class Cache {
     private void withdraw(Link link, Fate fate, long version) {
         outdateName(link, fate == Fate.GONE);
         unlinkTaken(link, fate, version);
+    }
+
+    /** For a name that its node has certainly left. */
+    private void withdrawFormer(Link link, long version) {
+        outdated.formerName(link.node, NodeRecords.Name.of(link));
+        unlinkTaken(link, Fate.EXISTS, version);
     }
 
     private void unlinkTaken(Link link, Fate fate, long version) {
@@ -1188,8 +1195,7 @@ public final class Cache {
         for (Link link :
                 node.links.stream().filter(link -> link.name.equals(name)).toList()) {
             if (link == exact && fate == Fate.EXISTS) {
-                outdated.formerName(node, NodeRecords.Name.of(link));
-                unlinkTaken(link, fate, version);
+                withdrawFormer(link, version);
             } else if (link == exact || isOnly) {
                 withdraw(link, fate, version);
             }
