@@ -117,7 +117,7 @@ final class SettingsVerbs {
 
         @Option(
                 names = "--compliance",
-                description = "Let nobody bypass them. Without either, the mode stays; at first it is this.")
+                description = "Let nobody bypass them, as by default. Without either flag, an earlier mode stays.")
         private boolean compliance;
 
         @Override

@@ -417,7 +417,7 @@ public final class KernelPages extends Forwarding<Request> {
             return super.seek(handle, offset, hole);
         }
 
-        /** Present if a drop may have left writes in the kernel's queue. The protocol shows no version between that change and pruning. */
+        /** Present if a drop may have left writes in the kernel's queue. The protocol doesn't tell, so this is assumed of each kernel that can't prune. */
         private Optional<MappedWrites> maybeQueued(long node) {
             return Optional.ofNullable(byNode.get(node))
                     .map(Paged::mapped)

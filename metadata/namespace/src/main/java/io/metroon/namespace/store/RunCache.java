@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Most entries are single small rows. A few larger ones serve each read of an open file: the nodes of its pieces, and the first rows of the scans
  * for its name and its extent. So does the row of a user with many groups, for each of its requests.
- * {@link WholeTables} answer first.
+ *
+ * <p>Small tables of leases and names are not cached by rows, but as {@link WholeTables}.
  */
 @SuppressWarnings("ReferenceEquality") // identity is meant
 final class RunCache {
