@@ -30,6 +30,7 @@ import java.nio.file.StandardWatchEventKinds;
 import java.nio.file.WatchService;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
@@ -329,15 +330,31 @@ class DamagedStoreTest {
         String revision = createWithoutFirst(cluster);
         NodeConfig first = cluster.get(0).withArchive(new ArchiveSettings(location.toString(), 1, 0, 0, 0));
         startIntoDoubt(first, revision);
+        // If it won the first election, it may have begun the archive before it came to that command.
+        soon.until(() -> {
+            nodes.send(cluster.get(1), "POST", "/v1/cluster/leader", "{\"node\":2}");
+            return !status(first).contains("\"role\":\"leader\"");
+        });
+        boolean hasBegun = Files.exists(location.resolve("owner"));
 
         soon.until(() -> {
             nodes.send(cluster.get(1), "POST", "/v1/cluster/leader", "{\"node\":1}");
             return status(first).contains("\"role\":\"leader\"");
         });
 
-        Awaitility.await()
-                .during(3, TimeUnit.SECONDS)
-                .untilAsserted(() -> assertThat(location).isEmptyDirectory());
+        Awaitility.await().during(3, TimeUnit.SECONDS).untilAsserted(() -> {
+            assertThat(Files.exists(location.resolve("owner"))).isEqualTo(hasBegun);
+            assertThat(lastRevision(location.resolve("bases"), 0)).isLessThan(Long.parseLong(revision));
+            assertThat(lastRevision(location.resolve("log"), 1)).isLessThan(Long.parseLong(revision));
+        });
+    }
+
+    /** The highest number in a field of the names in a directory of an archive; 0 for none. */
+    private static long lastRevision(Path directory, int field) {
+        return Stream.of(Objects.requireNonNullElse(directory.toFile().list(), new String[0]))
+                .mapToLong(name -> Long.parseLong(name.split("-", -1)[field]))
+                .max()
+                .orElse(0);
     }
 
     @Test
