@@ -295,12 +295,18 @@ class KernelDataTest {
         assertThat(rest.readString("/f")).isEmpty();
     }
 
+    /** Opens a file that is a hole of 1 MiB. */
+    private Descriptor openHole() {
+        Descriptor file = open(ModelKernel.O_RDWR);
+        kernel.truncate(Machine.ROOT, "f", 1 << 20);
+        machine.catchUp();
+        return file;
+    }
+
     /** cp skips what a seek calls a hole. */
     @Test
     void mappedPages_areWrittenBackBeforeASeekForData() {
-        Descriptor mapped = open(ModelKernel.O_RDWR);
-        kernel.truncate(Machine.ROOT, "f", 1 << 20);
-        machine.catchUp();
+        Descriptor mapped = openHole();
         long reader = open(ModelKernel.O_RDONLY).handle();
         kernel.onDroppedPagesFrom = () -> kernel.writeBack(mapped, "data");
 
@@ -310,9 +316,7 @@ class KernelDataTest {
     /** An old kernel queues the writes of munmap, and no drop waits for them. */
     @Test
     void mappedPagesThatMayStillBeQueued_areNoHole() {
-        Descriptor mapped = open(ModelKernel.O_RDWR);
-        kernel.truncate(Machine.ROOT, "f", 1 << 20);
-        machine.catchUp();
+        Descriptor mapped = openHole();
         long reader = open(ModelKernel.O_RDONLY).handle();
 
         kernel.writeBack(mapped, "first of many");

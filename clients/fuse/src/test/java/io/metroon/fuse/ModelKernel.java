@@ -183,7 +183,7 @@ final class ModelKernel implements KernelCache, Host {
 
     @Override
     public void prune(List<Long> nodes) {
-        throw new UnsupportedOperationException();
+        throw new AssertionError("a kernel that can't prune was asked to");
     }
 
     @Override

@@ -20,14 +20,14 @@ record KernelQueue(Path waiting) {
         return new KernelQueue(Path.of("/sys/fs/fuse/connections", minor, "waiting"));
     }
 
-    /** Waits until it is empty, or has not got shorter for some time: a program may wait for a lock, or go on writing. */
-    void awaitEmpty(Duration patience) {
+    /** Waits until it is empty, or has not got shorter for {@code stallTimeout}: a program may wait for a lock, or go on writing. */
+    void awaitEmpty(Duration stallTimeout) {
         long shortest = Long.MAX_VALUE;
         long untilNanos = 0;
         for (long length = length(); length > 0; length = length()) {
             if (length < shortest) {
                 shortest = length;
-                untilNanos = System.nanoTime() + patience.toNanos();
+                untilNanos = System.nanoTime() + stallTimeout.toNanos();
             } else if (System.nanoTime() - untilNanos >= 0) {
                 return;
             }

@@ -49,7 +49,7 @@ record MountProcess(MountPoint point, Path state) {
     private static final String UNSTORED = "unstored-";
     private static final long POLL_MILLIS = 20;
     /** Longer than a failover. */
-    private static final Duration QUEUE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration QUEUE_TIMEOUT = Duration.ofSeconds(5);
 
     private static final Duration RESTART_TIMEOUT = Duration.ofMinutes(3);
 
@@ -357,7 +357,7 @@ record MountProcess(MountPoint point, Path state) {
     }
 
     private void awaitQueue() throws IOException {
-        MountTable.minorAt(point.directory()).map(KernelQueue::of).ifPresent(queue -> queue.awaitEmpty(QUEUE_PATIENCE));
+        MountTable.minorAt(point.directory()).map(KernelQueue::of).ifPresent(queue -> queue.awaitEmpty(QUEUE_TIMEOUT));
     }
 
     /** The helper of umount(8) finds the process of another user's mount, and waits for it. */

@@ -19,8 +19,8 @@ class KernelQueueTest {
         return new KernelQueue(Files.move(next, directory.resolve("waiting"), StandardCopyOption.ATOMIC_MOVE));
     }
 
-    private static Thread awaiting(KernelQueue queue, Duration patience) {
-        return Thread.ofPlatform().daemon().start(() -> queue.awaitEmpty(patience));
+    private static Thread awaiting(KernelQueue queue, Duration stallTimeout) {
+        return Thread.ofPlatform().daemon().start(() -> queue.awaitEmpty(stallTimeout));
     }
 
     @Test
